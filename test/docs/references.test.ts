@@ -7,13 +7,31 @@ import { filesUnder, root } from '../support/files.ts';
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
+const sourceFolders = ['src', 'rules', 'cost-models', 'protocols', 'bench'];
+const code = [
+  '.ts',
+  '.tsx',
+  '.mjs',
+  '.cjs',
+  '.ir',
+  '.rs',
+  '.toml',
+  '.go',
+  '.py',
+  '.lua',
+  '.sh',
+  '.css',
+];
+
 const documents = [
   ...['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md'],
-  ...filesUnder('docs', ['.md']),
+  ...['docs', ...sourceFolders].flatMap((folder) => filesUnder(folder, ['.md'])),
 ];
-const sources = ['src', 'rules', 'protocols', 'bench'].flatMap((folder) =>
-  filesUnder(folder, ['.ts', '.ir']),
-);
+const sources = sourceFolders.flatMap((folder) => filesUnder(folder, code));
+const testsAndScripts = [
+  ...['.ci/run', '.ci/install-tools', 'vitest.config.ts'],
+  ...['test', 'scripts'].flatMap((folder) => filesUnder(folder, [...code, '.md', '.patch'])),
+];
 
 /** The anchors that GitHub gives to the headings of a document. */
 function anchorsOf(path: string): readonly string[] {
@@ -62,12 +80,19 @@ test('cited decision records exist', () => {
   const numbers = filesUnder('docs/adr', ['.md']).map((path) =>
     Number.parseInt(posix.basename(path), 10),
   );
-  const isRecorded = (text: string): boolean => numbers.includes(Number(text));
-  expect(broken([...documents, ...sources], /(?<=\bADR )\d+/g, isRecorded)).toEqual([]);
+  // A citation may list several numbers, and may continue on the next line of a comment.
+  const citation = /\bADRs?[\s*/!#]+\d+(?:(?:,|,? and| to)[\s*/!#]+\d+)*/g;
+  const isRecorded = (text: string): boolean =>
+    [...text.matchAll(/\d+/g)].every(([number]) => numbers.includes(Number(number)));
+  const files = [...documents, ...sources, ...testsAndScripts];
+  expect(broken(files, citation, isRecorded)).toEqual([]);
 });
 
-test('the index lists every document', () => {
-  const index = read('docs/README.md');
-  const pages = filesUnder('docs', ['.md']).map((path) => posix.relative('docs', path));
-  expect(pages.filter((page) => page !== 'README.md' && !index.includes(`(${page})`))).toEqual([]);
+test('an index lists every document', () => {
+  const isListed = (page: string): boolean => {
+    const folder = /^docs\/adr\/\d/.test(page) ? 'docs/adr' : 'docs';
+    return read(`${folder}/README.md`).includes(`(${posix.relative(folder, page)})`);
+  };
+  const pages = filesUnder('docs', ['.md']).filter((page) => page !== 'docs/README.md');
+  expect(pages.filter((page) => !isListed(page))).toEqual([]);
 });
