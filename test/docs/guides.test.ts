@@ -60,14 +60,13 @@ test('the README shows the real output for the shipped voting protocol', async (
   expect(missingLines(excerpt.split('\n'), shipped)).toEqual([]);
 });
 
-test('the guide to scalable protocols shows real reports', soak, async () => {
-  expect(await follow('docs/explanations/scaling.md')).toHaveLength(4);
+test('the explanation of scaling shows a real report', soak, async () => {
+  expect(await follow('docs/explanations/scaling.md')).toEqual(['shop.ir']);
 });
 
 test('the guide to lattices shows real reports', soak, async () => {
   const commands = await follow('docs/guides/avoid-coordination.md');
-  expect(commands).toEqual(expect.arrayContaining(['analyze', 'sim', 'verify']));
-  expect(commands.slice(-5)).toEqual(['kvs-lww-hot.ir', 'lift', 'sim', 'lift', 'lift']);
+  expect(commands).toEqual(['analyze', 'analyze', 'sim', 'kvs-lww-hot.ir', 'lift', 'lift', 'sim']);
 });
 
 test('the guide to the tools shows real explanations', soak, async () => {
