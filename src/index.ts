@@ -208,7 +208,7 @@ export async function prove(
 /**
  * Checks that a plan refines its original, without relying on the optimizer or its proofs. It
  * model-checks all runs within small bounds, and then simulates random runs with faults
- * (docs/explanations/correctness.md#correctness). The call is synchronous and can take minutes.
+ * (docs/explanations/testing.md#verification). The call is synchronous and can take minutes.
  *
  * @param options `scope` holds the bounds, and null skips model checking. `seeds` is the number of
  *   simulated runs.

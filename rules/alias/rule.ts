@@ -34,13 +34,13 @@ import {
  *
  * Soundness: as for `decouple/functional`, a late forward looks like a late message. The forward
  * leaves after the tick that processed the input, so the staying clauses have already seen the
- * input when its effect becomes visible (docs/explanations/correctness.md#decoupling).
+ * input when its effect becomes visible.
  *
  * The conditions exclude these counterexamples:
  *
  * - `one-delivery`: suppose that `o@c(x) :~ in(x)` moved and got its own delivery of `in`, while
  *   `s(x) :+ in(x)` and `neg@c(x) :~ q(x), !s(x)` stayed. A client could receive `o(1)` and then
- *   `neg(1)` (docs/explanations/correctness.md#pitfalls).
+ *   `neg(1)`.
  * - `functional(move)`: a tail with negation or a join depends on which facts share a tick.
  * - `keeps-order`: forwards overtake each other, which would reorder an `ordered` channel.
  * - `repeats-harmless`: two forwarded facts could each send a message that one tick sent once.

@@ -79,7 +79,7 @@ const examples: Examples = {
  *     moves    ok@c(x) :~ putRelayed(c, x)
  *
  * Soundness: an unordered channel may delay a message arbitrarily, and the relay only adds to that
- * delay (docs/explanations/correctness.md#addresses).
+ * delay.
  *
  * The conditions exclude these counterexamples:
  *

@@ -32,8 +32,7 @@ export const redirectable: Condition = {
 
 /**
  * Neither component reads what the other reads or derives. Shared inputs matter too: after the cut,
- * `o@c(x) :~ in(x)` could answer before the other process has received `in(x)`
- * (docs/explanations/correctness.md#decoupling).
+ * `o@c(x) :~ in(x)` could answer before the other process has received `in(x)`.
  */
 export const mutualIndependence: Condition = {
   name: 'mutually-independent',
@@ -61,8 +60,7 @@ export const stayIndependent: Condition = {
 /**
  * Every `ordered` channel keeps a single sending and a single receiving process, because two
  * processes of a member have no common order. Its messages must not pass through forwards either,
- * which can overtake each other: `put(1)` and `put(2)` could be sent on as `copy(2)`, `copy(1)`
- * (docs/explanations/correctness.md#decoupling).
+ * which can overtake each other: `put(1)` and `put(2)` could be sent on as `copy(2)`, `copy(1)`.
  */
 export const keepsOrder: Condition = {
   name: 'keeps-order',
@@ -90,7 +88,7 @@ function mayReorder(match: Match, channel: Channel): boolean {
 /**
  * A process with a disk sends no message of the original to another process of its member. With
  * `log(k) :- put(k)` and `hop@me(k) :~ put(k)`, the receiver could answer `hop` although a crash
- * then loses `log(k)` (docs/explanations/correctness.md#faults).
+ * then loses `log(k)` (docs/explanations/arguments.md#real-crashes).
  */
 export const ownMessagesStay: Condition = {
   name: 'own-messages-stay',

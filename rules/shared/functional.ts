@@ -96,7 +96,7 @@ function moveTails(
 
 /**
  * Each channel is read by only one side. With two independent deliveries, a client could see the
- * effect of a message on one process and its absence on the other (docs/explanations/correctness.md#decoupling).
+ * effect of a message on one process and its absence on the other.
  */
 export const oneDelivery: Condition = {
   name: 'one-delivery',
@@ -113,10 +113,7 @@ function readsName(view: ComponentView, name: string): boolean {
   return view.component.clauses.some((clause) => readsOf(clause).includes(name));
 }
 
-/**
- * Each output fact of the moved component comes from one input fact
- * (docs/explanations/correctness.md#decoupling).
- */
+/** Each output fact of the moved component comes from one input fact. */
 export const moveFunctional: Condition = {
   name: 'functional(move)',
   holds: (match) => fromFinding(functional(asComponent(match.move))),
@@ -126,7 +123,7 @@ export const moveFunctional: Condition = {
  * Forwarding facts one by one may duplicate a message: `v@d(x) :~ r(x, _)` sends one message for
  * `r(1, a)` and `r(1, b)` in one tick, but two for separate forwards. This is harmless if the
  * channel may duplicate anyway, if the receiver is insensitive to duplicates, or if the message
- * determines the forwarded fact (docs/explanations/correctness.md#duplicates).
+ * determines the forwarded fact.
  */
 export const repeatsHarmless: Condition = {
   name: 'repeats-harmless',

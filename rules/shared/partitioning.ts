@@ -1,7 +1,6 @@
 /**
  * The side conditions and helpers shared by the rules that partition a component. A policy gives
- * the key of each relation; the key analysis proposes it and the solver proves it
- * (docs/explanations/correctness.md#partitioning).
+ * the key of each relation; the key analysis proposes it and the solver proves it.
  */
 
 import { interfaceOf, namesOf } from '../../src/language/analysis/component.ts';

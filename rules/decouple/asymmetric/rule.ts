@@ -148,8 +148,7 @@ const examples: Examples = {
  * tick of the original; a tick without a batch forms one by itself. The combined tick takes effect
  * when the batch is applied, so the outputs of that tick and of later ones wait for the
  * acknowledgement. Nothing waits while no batch is pending. The published rule also requires a
- * monotonic or functional component; atomic, ordered batches make that unnecessary
- * (docs/explanations/correctness.md#batching).
+ * monotonic or functional component; atomic, ordered batches make that unnecessary.
  *
  * The conditions exclude these counterexamples:
  *

@@ -31,8 +31,7 @@ import {
  *
  * Soundness: delaying or reordering the forwards only delays or reorders messages, which the
  * network may do anyway. The moved component has no state. A forward leaves after the tick that
- * processed the input, so the staying clauses have already seen that input
- * (docs/explanations/correctness.md#decoupling).
+ * processed the input, so the staying clauses have already seen that input.
  *
  * The conditions exclude these counterexamples:
  *

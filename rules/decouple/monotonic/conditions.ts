@@ -42,7 +42,7 @@ export const moveMonotonic: Condition = {
  * No other clause sends on a channel that is now sent late. If one `put` triggers both
  * `note@d(x) :~ put(x)` and `note@d(x) :~ known(x)`, one process sends one message, but two
  * processes send two. This is harmless if the receiver is insensitive to duplicates, or if the
- * channel may duplicate anyway and does not go to clients (docs/explanations/correctness.md#duplicates).
+ * channel may duplicate anyway and does not go to clients.
  */
 export const singleSender: Condition = {
   name: 'said-in-one-place',

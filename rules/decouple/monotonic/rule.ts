@@ -25,7 +25,7 @@ import { monotonicCuts } from './match.ts';
  * Soundness: persistent facts may arrive late and in any order. A monotonic component derives no
  * more from a subset of its inputs than from all of them, and a message that it derives late looks
  * like a late message of the original. This is the CALM theorem (Hellerstein and Alvaro, "Keeping
- * CALM", CACM 2020; docs/explanations/correctness.md#decoupling).
+ * CALM", CACM 2020).
  *
  * The conditions exclude these counterexamples:
  *

@@ -192,7 +192,7 @@ const examples: Examples = {
  *
  * Soundness: neither component reads what the other reads or derives. Their inputs are disjoint, so
  * every interleaving of their ticks is an order in which a single process could have received those
- * inputs. Timers count as inputs (docs/explanations/correctness.md#decoupling, docs/explanations/correctness.md#timers).
+ * inputs. Timers count as inputs.
  *
  * The conditions exclude these counterexamples:
  *

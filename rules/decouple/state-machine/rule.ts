@@ -26,8 +26,7 @@ import { stateMachineCuts } from './match.ts';
  * clients cannot distinguish its late outputs from a slow network. It may therefore aggregate,
  * negate and delete. Unlike in `decouple/asymmetric`, nothing waits for an acknowledgement, because
  * nothing reads the moved component. All messages must pass through the staying component: if `ask`
- * went directly to the moved one, a client could see `stored(1)` and then a sum without the 1
- * (docs/explanations/correctness.md#batching).
+ * went directly to the moved one, a client could see `stored(1)` and then a sum without the 1.
  *
  * The conditions exclude these counterexamples:
  *

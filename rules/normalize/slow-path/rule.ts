@@ -89,7 +89,8 @@ const rejected = (changes: Parameters<typeof program>[0]): Examples['rejects'][n
  * The shared state then depends on no keyed message, so `partition/partial` can replicate it. Only
  * the slow path needs a barrier round.
  *
- * The certificate checker is the side condition (docs/explanations/correctness.md#slow-paths). It excludes:
+ * The certificate checker is the side condition (docs/explanations/arguments.md#slow-paths). It
+ * excludes:
  *
  * - a maximum that can fall, because a late request would raise it without a message;
  * - a maximum that rises in a tick without input, in which the original can take no message;

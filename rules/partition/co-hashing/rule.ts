@@ -13,8 +13,7 @@ import { byColumns } from '../../shared/partitioning.ts';
  *     after    the same clauses on every partition; senders route `put` and `get` by `k`
  *
  * Soundness: all facts of a derivation are on one partition, so each partition derives from its
- * share what the original derives from that share. The ticks of different partitions commute
- * (docs/explanations/correctness.md#partitioning).
+ * share what the original derives from that share. The ticks of different partitions commute.
  *
  * The conditions exclude these counterexamples:
  *

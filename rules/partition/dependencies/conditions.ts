@@ -1,6 +1,6 @@
 /**
  * The side conditions that are specific to `partition/dependencies`, and the equations between
- * columns that their proofs use (docs/explanations/correctness.md#partitioning).
+ * columns that their proofs use.
  */
 
 import { reachable } from '../../../src/base/graph.ts';

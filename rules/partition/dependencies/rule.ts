@@ -19,7 +19,7 @@ import { functionPartitionings } from './match.ts';
  * a relation, and from the declared dependencies of functions (technical report, B.2).
  *
  * Soundness: as for `partition/co-hashing`. The proof may use equations between columns, and each
- * of them is proved for every clause that derives the relation (docs/explanations/correctness.md#partitioning).
+ * of them is proved for every clause that derives the relation.
  *
  * The conditions are those of `partition/co-hashing`, with two changes that exclude these
  * counterexamples:

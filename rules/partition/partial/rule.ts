@@ -107,7 +107,7 @@ const examples: Examples = {
  * on one partition cannot reach a partition that has not applied it. Without the lock, a client
  * could learn of a higher ballot and then still get a vote for a lower one. The published mechanism
  * lets a partition apply replicated inputs together with the buffered ones; a message caused by the
- * round would then appear simultaneous with it (docs/explanations/correctness.md#partitioning).
+ * round would then appear simultaneous with it.
  *
  * The partitioned clauses must meet the conditions of `partition/co-hashing`. Further conditions
  * exclude these counterexamples:

@@ -125,7 +125,7 @@ const examples: Examples = {
  * locked during its round, and number its ticks alike. The shares with one number so belong to one
  * tick of the original, and their sum is the seal of that tick. Only sending clauses may read the
  * sum. If each partition sealed its own share, a new Paxos leader would mistake part of an
- * acceptor's log for all of it and reassign an occupied slot (docs/explanations/correctness.md#partitioning).
+ * acceptor's log for all of it and reassign an occupied slot.
  *
  * The conditions are those of `partition/partial`. One more excludes these counterexamples:
  *

@@ -1,6 +1,6 @@
 /**
  * Generates a batch stream: clauses that carry the facts of each tick from one component of a
- * member to another, atomically and in order (docs/explanations/correctness.md#batching).
+ * member to another, atomically and in order.
  *
  * The sender numbers its ticks and sends their facts with a header that counts them. The receiver
  * buffers the facts and applies one complete batch per tick.

@@ -3,10 +3,9 @@
  * the in-place evaluator of machine.ts.
  *
  * After a tick, the disk holds the facts that each durable relation carries into the next one, and
- * `stable r` reads those (docs/explanations/correctness.md#durability). A durable relation that no clause
- * carries writes the facts that the tick derives. An initial fact of a durable relation holds only
- * in the very first tick. Other initial facts hold again after a restart, because everything
- * derived from them is lost.
+ * `stable r` reads those. A durable relation that no clause carries writes the facts that the tick
+ * derives. An initial fact of a durable relation holds only in the very first tick. Other initial
+ * facts hold again after a restart, because everything derived from them is lost.
  */
 import { defined } from '../../base/assert.ts';
 import { freshState, Machine } from './machine.ts';

@@ -6,8 +6,9 @@ import type { NodeCode } from './node-code.ts';
 
 /**
  * Returns true if a process may restart without the rest of its member
- * (docs/explanations/correctness.md#faults). It must have no volatile state. If its member has other processes,
- * it must have no disk either, and whatever it loses must amount to a loss on a lossy channel.
+ * (docs/explanations/arguments.md#real-crashes). It must have no volatile state. If its member has
+ * other processes, it must have no disk either, and whatever it loses must amount to a loss on a
+ * lossy channel.
  */
 export function restartsAlone(program: Program, code: NodeCode): boolean {
   const durable = new Set(code.durable.map(({ slot }) => slot));

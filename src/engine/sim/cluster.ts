@@ -115,7 +115,7 @@ export class Cluster {
 
   /**
    * Starts a new incarnation of a member. Messages in flight between its processes become stale
-   * (docs/explanations/correctness.md#faults).
+   * (docs/explanations/arguments.md#real-crashes).
    */
   newIncarnation(domain: number): void {
     this.#incarnations[domain] = this.incarnation(domain) + 1;

@@ -519,8 +519,8 @@ export class Simulator {
 
   /**
    * Stops a process. In a member of several processes, a message waits for the flush of its own tick
-   * (docs/explanations/correctness.md#faults). A staggered stop relies on that, so it loses no flush of a tick
-   * that was seen.
+   * (docs/explanations/arguments.md#real-crashes). A staggered stop relies on that, so it loses no
+   * flush of a tick that was seen.
    */
   #stop(index: number, { isStaggered }: { readonly isStaggered: boolean }): void {
     const status = this.#statusOf(index);

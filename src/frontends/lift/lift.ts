@@ -1,7 +1,7 @@
 /**
  * Verified lifting of a sequential class to a replicated lattice program, after Laddad et al.,
- * "Katara: Synthesizing CRDTs with Verified Lifting" (OOPSLA 2022). See docs/guides/avoid-coordination.md#lifting
- * and ADR 43.
+ * "Katara: Synthesizing CRDTs with Verified Lifting" (OOPSLA 2022). See
+ * docs/reference/lattices.md#lifting and ADR 43.
  */
 
 import type { Diagnostic } from '../../base/diagnostic.ts';

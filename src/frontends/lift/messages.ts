@@ -19,7 +19,7 @@ export const liftMessages: Messages<Table> = defineMessages<Table>()({
       notes: [
         {
           message:
-            'docs/guides/avoid-coordination.md#lifting describes the subset of TypeScript that can be lifted',
+            'docs/reference/lattices.md#lifting describes the subset of TypeScript that can be lifted',
         },
       ],
       help: [help],

@@ -1,7 +1,6 @@
 /**
  * Components and their interfaces. A component is a set of clauses of one role that run on one
- * process (docs/explanations/correctness.md#decoupling). A whole role is a component, and so is each side of a
- * candidate cut.
+ * process. A whole role is a component, and so is each side of a candidate cut.
  */
 
 import { defined } from '../../base/assert.ts';

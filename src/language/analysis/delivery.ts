@@ -1,6 +1,6 @@
 /**
  * The delivery guarantees of each channel, and the analysis of whether its receiver can observe a
- * duplicate message (docs/explanations/correctness.md#duplicates).
+ * duplicate message.
  *
  * A counter observes duplicates: in `n(k + 1) :+ n(k), v(_)`, every copy counts. A receiver does
  * not observe them if it persists the fact, or if it only maps the fact to messages that may
@@ -154,7 +154,7 @@ function absorbedAfterRestart(component: Component, clause: Clause, visited: Vis
 /**
  * Checks that the head of a functional clause determines the fact that it reads, so that two facts
  * never produce the same message. With the facts r(1, a) and r(1, b), `v@d(x) :~ r(x, _)` sends
- * v(1) once if they arrive in one tick, and twice otherwise (docs/explanations/correctness.md#duplicates).
+ * v(1) once if they arrive in one tick, and twice otherwise.
  */
 export function headDeterminesFact(
   component: Component,

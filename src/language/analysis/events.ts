@@ -1,12 +1,11 @@
 /**
- * Analyzes ticks without input (docs/explanations/correctness.md#batching). A relation has an existence
- * dependency, and is called an event, if it is empty in every such tick. It has a no-change
- * dependency if it keeps its contents.
+ * Analyzes ticks without input. A relation has an existence dependency, and is called an event, if
+ * it is empty in every such tick. It has a no-change dependency if it keeps its contents.
  *
  * Events also determine when a clause sends. A clause with an event in its body sends in every tick
  * in which the body holds. Any other clause sends only when its body becomes true. A persistent
- * relation is not an event: with `acks(x) :+ acks(x)`, the clause `cert@c(x) :~ acks(x)` sends once
- * (docs/explanations/correctness.md#duplicates).
+ * relation is not an event: with `acks(x) :+ acks(x)`, the clause `cert@c(x) :~ acks(x)` sends
+ * once.
  *
  * A guard that is itself state can change a relation without input. With `g(x) :- r(x), full()`,
  * the clause `r(x) :+ r(x), !g(x)` deletes a fact one tick after `g` starts to hold.
@@ -241,7 +240,7 @@ function propagateChange(
 /**
  * Checks that a component is a state machine: in a tick without input, each reference is empty or
  * unchanged, and each output is empty. Only such a component can take its inputs in batches with
- * empty ticks between them (docs/explanations/correctness.md#batching).
+ * empty ticks between them.
  *
  * `n(k + 1) :+ n(k)` is not a state machine, because it counts the empty ticks. Neither is
  * `alarm@c() :~ !seen(_)`, which sends without input.

@@ -44,7 +44,7 @@ export interface Reason {
 
 /**
  * A semantic property that the syntactic analyses could not decide: the facts that the clause
- * deletes from `relation` cannot lead to a new output (docs/explanations/correctness.md#garbage-collection).
+ * deletes from `relation` cannot lead to a new output.
  */
 export interface Question {
   readonly kind: 'forgetting';

@@ -1,7 +1,7 @@
 /**
  * Checks that a component is functional: each output fact comes from a single input fact,
- * regardless of state and tick (docs/explanations/correctness.md#decoupling). Such a component is stateless and
- * may receive its inputs with any delay.
+ * regardless of state and tick. Such a component is stateless and may receive its inputs with any
+ * delay.
  *
  * `done(x) :- vote(x), !stop(x)` is not functional, because on another process it may answer before
  * `stop` arrives. Neither is `hit@c(x) :~ a(x), b(x)`, because forwarded facts of `a` and `b` need

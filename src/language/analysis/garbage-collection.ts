@@ -1,7 +1,7 @@
 /**
- * Checks that garbage collection is unobservable (docs/explanations/correctness.md#garbage-collection). A
- * condition under which a relation deletes facts is a proof obligation: the program must have the
- * same histories without the deletion, apart from duplicate outputs.
+ * Checks that garbage collection is unobservable. A condition under which a relation deletes facts
+ * is a proof obligation: the program must have the same histories without the deletion, apart from
+ * duplicate outputs.
  *
  * `acc(x) :+ acc(x), !gc(x); out@c(x) :~ q(x), acc(x)` violates this, because a query after the
  * deletion would otherwise have been answered. `votes(c, id) :+ votes(c, id), !done(c, id)`

@@ -1,12 +1,11 @@
 /**
  * Independence of components. Two components of one role can run on different processes without a
- * new channel if neither can observe the other (docs/explanations/correctness.md#decoupling).
+ * new channel if neither can observe the other.
  *
  * They must also have disjoint references. Suppose that `o@c(x) :~ in(x)` runs apart from
  * `s(x) :+ in(x); neg@c(x) :~ q(x), !s(x)`. A client that has received o(1) can then still receive
  * neg(1), because the two processes handle `in(1)` at different times
- * (docs/explanations/correctness.md#equations-and-refinements). A timer is also a reference
- * (docs/explanations/correctness.md#timers).
+ * (docs/explanations/correctness.md#refinement). A timer is also a reference.
  */
 
 import { sortedStrings } from '../../base/order.ts';

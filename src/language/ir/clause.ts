@@ -69,8 +69,7 @@ export interface Atom {
  *
  * - `atom` matches facts of a relation, channel, timer or role (`acceptor(a)` lists the members).
  * - `negated` holds if no fact matches, once the relation is complete for the tick.
- * - `stable` matches the facts of a durable relation that are on disk
- *   (docs/explanations/correctness.md#durability).
+ * - `stable` matches the facts of a durable relation that are on disk.
  * - `expired` is `after MS since r(..)`. It holds once for each fact of `r`, in an arbitrary later
  *   tick.
  * - `condition` is a boolean expression.
@@ -93,8 +92,7 @@ export interface Clause {
   /**
    * The surface syntax that the clause came from. `persist` is `persist r`, which keeps every fact.
    * `persist-until` is `persist r(..) until g(..)`, which declares garbage collection: deleting the
-   * facts must not be observable (docs/explanations/correctness.md#garbage-collection). Everything else is
-   * `clause`.
+   * facts must not be observable. Everything else is `clause`.
    */
   readonly written: 'clause' | 'persist' | 'persist-until';
 }

@@ -1,6 +1,6 @@
 /**
  * Finds the partial operations of expressions and clauses. A rewrite must not evaluate one under
- * fewer guards than the original does (docs/explanations/correctness.md#partial-operations).
+ * fewer guards than the original does.
  */
 
 import type { Literal } from './clause.ts';

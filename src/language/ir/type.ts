@@ -10,9 +10,7 @@ export type Type =
   | { readonly kind: 'bool' }
   /** With `packs`, it is `packed<T>`: a sequence of values as text, which only `unpack` reads. */
   | { readonly kind: 'string'; readonly packs?: Type }
-  /**
-   * The logical id of a member of `role`, never a physical address (docs/explanations/correctness.md#addresses).
-   */
+  /** The logical id of a member of `role`, never a physical address. */
   | { readonly kind: 'id'; readonly role: string }
   /** A type declared by `type Name`. Its values support only equality and ordering. */
   | { readonly kind: 'opaque'; readonly name: string }

@@ -10,7 +10,7 @@
  * of a class consist of the best plans of its children.
  *
  * Broadcasts to all processes, shared components and co-location would couple components. A rule
- * that introduces one of them needs a different extraction (docs/explanations/correctness.md#extraction).
+ * that introduces one of them needs a different extraction.
  */
 
 import { at } from '../../base/assert.ts';

@@ -1,6 +1,6 @@
 /**
  * Extraction: selects the best plan in the searched space for an objective, and computes the Pareto
- * front of machines against throughput (docs/explanations/correctness.md#extraction).
+ * front of machines against throughput.
  */
 
 import { at } from '../../base/assert.ts';

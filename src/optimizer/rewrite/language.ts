@@ -18,7 +18,7 @@
  * ```
  *
  * Refinements construct plans, never components, and each plan e-node determines the component that
- * it implements (docs/explanations/correctness.md#equations-and-refinements).
+ * it implements (docs/explanations/scaling.md#equations-and-refinements).
  */
 
 import { canonicalJson } from '../../base/digest.ts';

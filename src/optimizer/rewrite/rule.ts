@@ -3,7 +3,7 @@
  *
  * - An *equation* merges equal terms in the e-graph: clause bodies, or spellings of a whole role.
  * - A *refinement* adds an implementation to the plans of a component. The implementation is never
- *   merged with the component (docs/explanations/correctness.md#equations-and-refinements).
+ *   merged with the component (docs/explanations/scaling.md#equations-and-refinements).
  * - A *pass* rewrites the whole program before the search starts.
  */
 
@@ -155,7 +155,7 @@ export interface RefinementRule {
   readonly theorem: string;
   /**
    * True if every process of the result takes batches that the original could take, so that the
-   * rule may rewrite a sequential role (docs/explanations/correctness.md#sequential-roles).
+   * rule may rewrite a sequential role (docs/explanations/arguments.md#sequential-roles).
    */
   readonly keepsBatches?: true;
   /** Proposes candidates. It must be pure and yield finitely many, in a deterministic order. */

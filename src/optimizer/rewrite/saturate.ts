@@ -375,7 +375,7 @@ class Search {
     const node = this.#addPlan(rule, match);
     const isNew = !this.#applications.has(node);
     // Two components must never share a plan e-node, because congruence would merge their plans
-    // (docs/explanations/correctness.md#equations-and-refinements).
+    // (docs/explanations/scaling.md#equations-and-refinements).
     if (!isNew && !egraph.same(node, plan)) {
       this.#countCutOff('implementations of two specifications');
       return;

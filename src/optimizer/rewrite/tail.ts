@@ -123,7 +123,7 @@ function movesWork(space: SearchSpace, below: Term<Payload>, above: readonly Ope
 
 /**
  * Every literal of a clause guards its partial operations. If one of those stays below the cut, no
- * operator that can be false may move (docs/explanations/correctness.md#partial-operations).
+ * operator that can be false may move.
  */
 function keepsGuards(program: Program, below: Term<Payload>, above: readonly Operator[]): boolean {
   if (!literalsOf(below).some((literal) => isPartialLiteral(program, literal))) return true;

@@ -5,7 +5,7 @@
  * obligations assume this of everything that a clause reads, and show it for what the clause
  * derives. By induction on the stages of the fixpoint it then holds of the whole tick, and through
  * the `:+` clauses of the next one. The disk and the armed timers are functions of those facts
- * (docs/explanations/correctness.md#ticks).
+ * (docs/explanations/arguments.md#ticks).
  */
 
 import { at } from '../../base/assert.ts';

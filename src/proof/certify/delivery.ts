@@ -1,6 +1,6 @@
 /**
  * The obligation about messages in flight. It follows one arbitrary message, and counts its copies
- * in the original and in the plan (docs/explanations/correctness.md#messages-in-flight).
+ * in the original and in the plan (docs/explanations/arguments.md#messages-in-flight).
  */
 
 import type { Channel, ChannelFlags, Program } from '../../language/ir/program.ts';

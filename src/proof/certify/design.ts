@@ -1,7 +1,8 @@
 /**
- * The argument for a design (docs/explanations/correctness.md#designs): the plan refines the program without
- * replication. The text after the step must be the expansion of the design. Z3 then proves that the
- * sequential role can be partitioned by the keys, and `batching.ts` proves the generated clauses.
+ * The argument for a design (docs/explanations/arguments.md#designs): the plan refines the program
+ * without replication. The text after the step must be the expansion of the design. Z3 then proves
+ * that the sequential role can be partitioned by the keys, and `batching.ts` proves the generated
+ * clauses.
  */
 
 import { asSequential, type Design, designOf, routeOf } from '../../language/ir/design.ts';

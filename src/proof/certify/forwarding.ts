@@ -1,7 +1,7 @@
 /**
  * Arguments in which a process without state forwards messages: a relay before a role, and the tail
  * of sending clauses behind it. The original's network holds each message for as long as the plan
- * has it inside the member (docs/explanations/correctness.md#forwarding).
+ * has it inside the member (docs/explanations/arguments.md#forwarding).
  */
 
 import { at } from '../../base/assert.ts';

@@ -1,7 +1,7 @@
 /**
  * Turns what a rule inferred about the original into premises: equations between the columns of
  * every fact, and functional dependencies within a tick. A premise that a proof uses is itself
- * proved by induction, or the step stays uncertified (docs/explanations/correctness.md#premises).
+ * proved by induction, or the step stays uncertified (docs/explanations/arguments.md#premises).
  */
 
 import { at, defined } from '../../base/assert.ts';

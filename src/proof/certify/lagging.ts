@@ -1,6 +1,6 @@
 /**
  * The argument for a cut behind which some relations lag: they hold a subset of the original's
- * facts, and catch up when the forwards arrive (docs/explanations/correctness.md#lagging-relations).
+ * facts, and catch up when the forwards arrive (docs/explanations/arguments.md#lagging-relations).
  *
  * The two processes are first joined into one role in which forwards take no time. That role must
  * equal the original. A delay is then harmless if the clauses that can observe it are monotonic, in

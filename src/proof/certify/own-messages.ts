@@ -1,7 +1,7 @@
 /**
  * Messages that a role sends to its own member. The original receives one only after the sending
  * step is complete and on disk. Another process could act on it before that, and a crash could then
- * undo its cause (docs/explanations/correctness.md#messages-to-the-own-member).
+ * undo its cause (docs/explanations/arguments.md#messages-to-the-own-member).
  */
 
 import { reachable } from '../../base/graph.ts';

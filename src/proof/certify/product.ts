@@ -4,7 +4,7 @@
  *
  * When one process takes a batch, the original takes the same batch. The other processes are
  * settled, so their shares of the original's tick change nothing and send nothing
- * (docs/explanations/correctness.md#independent-processes).
+ * (docs/explanations/arguments.md#independent-processes).
  */
 
 import { at, defined } from '../../base/assert.ts';

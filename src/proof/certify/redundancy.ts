@@ -1,6 +1,6 @@
 /**
  * The argument that a repeated message has no effect
- * (docs/explanations/correctness.md#redundant-facts-and-messages).
+ * (docs/explanations/arguments.md#redundant-facts-and-messages).
  *
  * As in `compare.ts`, the obligations assume this of what a clause reads and show it for what the
  * clause derives.

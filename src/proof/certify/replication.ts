@@ -1,5 +1,6 @@
 /**
- * The argument for replicating a store whose reads are `stale` (docs/explanations/correctness.md#replication).
+ * The argument for replicating a store whose reads are `stale`
+ * (docs/explanations/arguments.md#replication).
  *
  * Every relation of the store gets a first column that names a replica. The obligations show that
  * each replica runs the original's tick on its own requests and state, and that each write reaches

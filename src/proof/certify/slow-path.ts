@@ -1,7 +1,7 @@
 /**
  * The argument for a role in which a message waits until the shared state covers it
- * (docs/explanations/correctness.md#slow-paths). The original's network holds the waiting messages, and the
- * original takes each one in the tick in which the plan finds it ready.
+ * (docs/explanations/arguments.md#slow-paths). The original's network holds the waiting messages,
+ * and the original takes each one in the tick in which the plan finds it ready.
  */
 
 import { at } from '../../base/assert.ts';

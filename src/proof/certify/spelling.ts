@@ -1,6 +1,6 @@
 /**
  * Arguments for equations that hold only in the states that a role can reach
- * (docs/explanations/correctness.md#spellings).
+ * (docs/explanations/arguments.md#spellings).
  */
 
 import { isMatching } from 'ts-pattern';

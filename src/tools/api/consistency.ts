@@ -17,7 +17,7 @@ import { machinesOf } from '../../language/ir/size.ts';
 
 export interface OutputVerdict {
   readonly channel: string;
-  /** docs/guides/avoid-coordination.md#consistency-verdicts defines the verdicts. */
+  /** docs/reference/lattices.md#consistency-verdicts defines the verdicts. */
   readonly consistency: 'confluent' | 'convergent' | 'order-dependent' | 'unknown';
   readonly reason: string;
   /** The clauses at which timing may matter. It is empty for a confluent or convergent output. */

@@ -82,7 +82,7 @@ test('a restart loses acknowledged writes unless the acknowledgement waits for t
   expect(brokenIn(volatile, [], 4)).toEqual([]);
   expect(brokenIn(volatile, ['restart'], 4)).toEqual(['keeps']);
   // An acknowledgement that depends on the log but not on its flush is sent before the disk is
-  // written (docs/explanations/correctness.md#durability).
+  // written.
   expect(brokenIn(unflushed, ['restart'], 40)).toEqual(['keeps']);
   expect(brokenIn(durable, ['restart'], 40)).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** Repeated sends and timers as clients observe them (docs/explanations/correctness.md#duplicates). */
+/** Repeated sends and timers as clients observe them. */
 import { expect, test } from 'vitest';
 import { defaultSimulationOptions, simulate } from '../../../src/engine/sim/simulate.ts';
 import type { Program } from '../../../src/language/ir/program.ts';

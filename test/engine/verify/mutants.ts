@@ -1,7 +1,7 @@
 /**
  * Small programs, each with a mutant plan and a correct plan that the model checker must tell
- * apart. The numbered cases are known pitfalls of rewriting (docs/explanations/correctness.md#pitfalls). The
- * others omit one side condition of a rule.
+ * apart. The numbered cases are known pitfalls of rewriting. The others omit one side condition of
+ * a rule.
  */
 import type { CommandSet } from '../../../src/engine/verify/model/command-set.ts';
 import type { Scope } from '../../../src/engine/verify/model/scope.ts';

@@ -62,7 +62,7 @@ export class ScheduleChecker {
   readonly #scope: Scope;
   readonly #clients: ClientInterface;
   readonly #original: System;
-  /** Refinement ends at a fault of the original (docs/explanations/correctness.md#partial-operations). */
+  /** Refinement ends at a fault of the original. */
   #originalFaults = false;
 
   constructor(original: Program, scope: Scope) {

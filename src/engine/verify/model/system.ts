@@ -193,7 +193,8 @@ export class System {
 
   /**
    * Returns whether a process of this one's member has crashed and lost its last flush.
-   * Until it restarts, the member then takes only its own messages (docs/explanations/correctness.md#faults).
+   * Until it restarts, the member then takes only its own messages
+   * (docs/explanations/arguments.md#real-crashes).
    */
   hasLostFlush({ nodes, used }: GlobalState, process: number): boolean {
     if (used.crashes === 0) return false;

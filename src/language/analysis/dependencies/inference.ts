@@ -1,7 +1,7 @@
 /**
- * Infers the functional dependencies of every relation and channel
- * (docs/explanations/correctness.md#partitioning). They come from declarations, shared variables, bindings,
- * functions and aggregates, and are inherited from the body of a clause to its head.
+ * Infers the functional dependencies of every relation and channel. They come from declarations,
+ * shared variables, bindings, functions and aggregates, and are inherited from the body of a clause
+ * to its head.
  *
  * A dependency is an equation `column = term over other columns`, which names the function that
  * computes the value. Two clauses that each satisfy `k -> v` give their head that dependency only

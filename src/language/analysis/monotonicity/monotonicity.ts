@@ -1,7 +1,6 @@
 /**
  * Checks that a component is monotonic: more input only adds output. If it persists its inputs,
- * they may arrive late, in any order and in any number of ticks (the CALM theorem;
- * docs/explanations/correctness.md#decoupling).
+ * they may arrive late, in any order and in any number of ticks (the CALM theorem).
  *
  * Each condition is necessary:
  *
@@ -9,9 +8,9 @@
  * - A transient relation of another component must not be joined, because the result depends on the
  *   tick in which it arrives.
  * - A channel that other clauses also read cannot be delayed for this component alone
- *   (docs/explanations/correctness.md#equations-and-refinements).
+ *   (docs/explanations/correctness.md#refinement).
  * - Deletions must not depend on another component, or a query could see a fact that is already
- *   deleted (docs/explanations/correctness.md#garbage-collection).
+ *   deleted.
  */
 
 import { repeatUntilStable } from '../../../base/collections.ts';

@@ -1,8 +1,7 @@
 /**
  * Determines which relations of a component only grow when its inputs grow, and which of their
  * columns then move. A count goes up, and a minimum goes down. A threshold test on a moving column
- * is monotonic. Joining on it, comparing it for equality or sending it is not
- * (docs/explanations/correctness.md#decoupling).
+ * is monotonic. Joining on it, comparing it for equality or sending it is not.
  *
  * Facts deleted by `persist .. until` are treated as if they were kept. `garbage-collection.ts`
  * checks that this makes no observable difference.

@@ -1,7 +1,6 @@
 /**
  * Co-location constraints. For each clause, they list the atoms whose facts must be on one
- * partition, and which of their columns are equal in every derivation
- * (docs/explanations/correctness.md#partitioning).
+ * partition, and which of their columns are equal in every derivation.
  */
 
 import { repeatUntilStable } from '../../../base/collections.ts';

@@ -1,5 +1,5 @@
 /**
- * Checks that partitioning does not duplicate messages (docs/explanations/correctness.md#duplicates).
+ * Checks that partitioning does not duplicate messages.
  *
  * With a persistent `r`, the clause `out@c(x) :~ r(x, y)` sends out(1) only for the first of r(1,
  * a) and r(1, b). If `r` is partitioned by `y`, two partitions each send it. This is harmless if

@@ -1,8 +1,7 @@
 /**
- * Finds partitioning policies whose keys are functions of columns
- * (docs/explanations/correctness.md#partitioning). For example, `toStorage` can be partitioned by `hash(v)` if
- * `stored` has that hash as a column. The functions come from the clauses and from the dependencies
- * of the relations that they read.
+ * Finds partitioning policies whose keys are functions of columns. For example, `toStorage` can be
+ * partitioned by `hash(v)` if `stored` has that hash as a column. The functions come from the
+ * clauses and from the dependencies of the relations that they read.
  *
  * A function becomes a candidate key of a relation if it equals a column or function of a
  * co-located relation. Candidates propagate to further relations up to a fixpoint. The search in

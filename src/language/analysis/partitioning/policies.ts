@@ -1,13 +1,11 @@
 /**
- * Searches for co-hashing policies of a component (docs/explanations/correctness.md#partitioning). A policy
- * gives each relation the columns whose hash selects the partition of a fact. All atoms of a body,
- * including negated ones, must agree on the key. So must the groups of an aggregate, and the head
- * if the component reads it.
+ * Searches for co-hashing policies of a component. A policy gives each relation the columns whose
+ * hash selects the partition of a fact. All atoms of a body, including negated ones, must agree on
+ * the key. So must the groups of an aggregate, and the head if the component reads it.
  *
  * Anything without a key blocks partitioning. With a timer `t`, `cleared@c(k) :~ t(), s(k)` would
- * fire on one partition while another still answers from `s` (docs/explanations/correctness.md#timers). The same
- * holds for initial facts, for `index`, and for an aggregate without groups, which would produce
- * one row per partition.
+ * fire on one partition while another still answers from `s`. The same holds for initial facts, for
+ * `index`, and for an aggregate without groups, which would produce one row per partition.
  *
  * The search is backtracking over co-location constraints. It only proposes policies; the solver
  * proves them.

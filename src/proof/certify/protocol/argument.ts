@@ -1,6 +1,7 @@
 /**
  * The argument for cuts whose components run a generated protocol: barrier rounds, a batch stream,
- * or both (docs/explanations/correctness.md#protocols). It has two halves, and both read the emitted clauses:
+ * or both (docs/explanations/arguments.md#protocols). It has two halves, and both read the emitted
+ * clauses:
  *
  * - The original's clauses, as the components have them, compute their shares of the original's
  *   tick, provided that the protocol gives them the right inputs.

@@ -1,7 +1,7 @@
 /**
  * The specification of barrier rounds. The original takes a round's inputs when the
  * coordinator applies them. Each partition is then behind, and does nothing else before it has
- * applied the same inputs (docs/explanations/correctness.md#barrier-rounds).
+ * applied the same inputs (docs/explanations/arguments.md#barrier-rounds).
  */
 
 import { at } from '../../../base/assert.ts';

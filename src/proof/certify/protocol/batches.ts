@@ -1,6 +1,6 @@
 /**
  * What a batch stream carries: the facts of the original that cross the cut, and the outputs that
- * wait for them (docs/explanations/correctness.md#batch-streams).
+ * wait for them (docs/explanations/arguments.md#batch-streams).
  */
 
 import { namesReadBy } from '../../../language/ir/clause.ts';

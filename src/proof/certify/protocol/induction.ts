@@ -1,7 +1,7 @@
 /**
  * Proves by induction that the generated clauses of a member meet their specifications, for runs of
- * any length and any number of partitions (docs/explanations/correctness.md#protocols). The invariants that
- * make the specifications inductive are hints, and are not trusted.
+ * any length and any number of partitions (docs/explanations/arguments.md#protocols). The
+ * invariants that make the specifications inductive are hints, and are not trusted.
  */
 
 import { at } from '../../../base/assert.ts';

@@ -1,7 +1,7 @@
 /**
  * Crashes during a barrier round. The original writes a round to disk atomically. In the plan the
  * coordinator's disk may have it while a partition's disk does not
- * (docs/explanations/correctness.md#crashes-during-a-round).
+ * (docs/explanations/arguments.md#crashes-during-a-round).
  */
 
 import { at } from '../../../base/assert.ts';

@@ -1,7 +1,7 @@
 /**
  * The specification of batch streams. Each key has a queue of batches. The sender
  * appends the facts of a tick, and the receiver applies the oldest batch of one queue
- * (docs/explanations/correctness.md#batch-streams).
+ * (docs/explanations/arguments.md#batch-streams).
  */
 
 import { at } from '../../../base/assert.ts';

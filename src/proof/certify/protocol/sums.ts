@@ -1,6 +1,6 @@
 /**
  * Aggregates across partitions. Each partition computes its share in a round, and the
- * coordinator combines the shares after the round (docs/explanations/correctness.md#sums).
+ * coordinator combines the shares after the round (docs/explanations/arguments.md#sums).
  */
 
 import { at } from '../../../base/assert.ts';

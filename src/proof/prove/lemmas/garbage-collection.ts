@@ -1,7 +1,6 @@
 /**
- * The garbage collection lemma: a deleted fact could not have taken part in any later derivation
- * (docs/explanations/correctness.md#garbage-collection). The program then derives the same facts as one that
- * deletes nothing.
+ * The garbage collection lemma: a deleted fact could not have taken part in any later derivation.
+ * The program then derives the same facts as one that deletes nothing.
  *
  * The obligation spans two ticks. The fact is deleted in the first, and a clause reads it in a
  * later one. Inflationary facts of the first tick still hold then, with their columns moved in the

@@ -515,7 +515,7 @@ export class Node {
     this.#counters.ticks += ticks.length;
     for (const { outbox, changes } of ticks) {
       // The other processes of a member outlive this one for a while. They must never act on a
-      // tick whose flush may still be lost (docs/explanations/correctness.md#faults).
+      // tick whose flush may still be lost (docs/explanations/arguments.md#real-crashes).
       if (changes !== null && this.#sharesMember) log?.append(changes);
       const needed = log?.appended ?? 0;
       if (log === null || (this.#held.length === 0 && needed <= log.flushed)) {
