@@ -1,5 +1,6 @@
 /** The refinement rule `relay`. */
 
+import { quotedList } from '../../src/base/quoted.ts';
 import { channelNamed } from '../../src/language/ir/schema.ts';
 import { externalInputs } from '../../src/optimizer/rewrite/component-view.ts';
 import { type Forward, scanOf } from '../../src/optimizer/rewrite/language.ts';
@@ -44,7 +45,7 @@ function* relayCuts(site: Site): Iterable<Proposal> {
     move: site.clauses,
     relayed: fixed,
     forwards,
-    summary: `relays ${fixed.map((name) => `\`${name}\``).join(', ')} and does everything else behind the relay`,
+    summary: `relays ${quotedList(fixed)} and does everything else behind the relay`,
   };
 }
 

@@ -6,7 +6,10 @@
 import { repeatUntilStable } from '../../src/base/collections.ts';
 import { canonicalJson } from '../../src/base/digest.ts';
 import { memoized } from '../../src/base/memoized.ts';
+import { quotedList } from '../../src/base/quoted.ts';
 import { type Component, referencesOf } from '../../src/language/analysis/component.ts';
+import { duplicateInsensitive } from '../../src/language/analysis/delivery.ts';
+import { type Finding, HOLDS } from '../../src/language/analysis/finding.ts';
 import { independent, mutuallyIndependent } from '../../src/language/analysis/independence.ts';
 import { atomsOf, type Clause, readsOf } from '../../src/language/ir/clause.ts';
 import { type Expression, substitute, WILDCARD } from '../../src/language/ir/expression.ts';
@@ -16,7 +19,12 @@ import { channelNamed, roleNamed } from '../../src/language/ir/schema.ts';
 import { type ComponentView, externalInputs } from '../../src/optimizer/rewrite/component-view.ts';
 import type { Policy } from '../../src/optimizer/rewrite/language.ts';
 import type { Condition, Match } from '../../src/optimizer/rewrite/rule.ts';
-import { no, noBecauseOf, yes } from '../../src/proof/prove/condition-result.ts';
+import {
+  type ConditionResult,
+  no,
+  noBecauseOf,
+  yes,
+} from '../../src/proof/prove/condition-result.ts';
 import type { Obligation } from '../../src/proof/smt/obligation.ts';
 import { asComponent } from './cut.ts';
 
@@ -166,20 +174,41 @@ export const lateSendsMayBeLost: Condition = {
   },
 };
 
+/** Checks that nobody can observe a message that the plan sends more often than the original. */
+export function repeatsUnobservable(base: Program, channel: Channel, view: ComponentView): Finding {
+  // Clients of a `bag` count the duplicates that the program sends, whatever the network does.
+  if (channel.flags.duplicating && !channel.flags.bag) return HOLDS;
+  return duplicateInsensitive(wholeProgram(base, channel, view), channel);
+}
+
 /**
  * Returns a program that contains all readers of the channel. That is the base program for a
  * declared channel, because a view has only some clauses of its role, and the view's program for a
  * generated one.
  */
 export function wholeProgram(base: Program, channel: Channel, view: ComponentView): Program {
-  return base.channels.some((each) => each.name === channel.name) ? base : view.program;
+  return channelNamed(base, channel.name) === undefined ? view.program : base;
 }
 
-/** Returns the ids of the role's original clauses that send on the channel. */
-export function sendersOf(base: Program, role: string, channel: string): readonly string[] {
-  const clauses = roleNamed(base, role)?.clauses ?? [];
-  const sends = clauses.filter((each) => each.kind === 'send' && each.head.relation === channel);
-  return sends.map((each) => each.id);
+/** Returns the ids of the role's other original clauses that send on the clause's channel. */
+export function otherSenders(base: Program, role: string, clause: Clause): readonly string[] {
+  return (roleNamed(base, role)?.clauses ?? [])
+    .filter(({ kind, head }) => kind === 'send' && head.relation === clause.head.relation)
+    .map(({ id }) => id)
+    .filter((id) => id !== clause.id);
+}
+
+/** Rejects a cut that separates a clause from `others`, which may send the same message. */
+export function sentTwice(
+  channel: Channel,
+  clause: Clause,
+  others: readonly string[],
+): ConditionResult {
+  return noBecauseOf(
+    channel,
+    'repeats',
+    `\`${clause.id}\` and ${quotedList(others)} may send one \`${channel.name}\` in one tick, which its reader would get twice`,
+  );
 }
 
 /** Returns both sides as components of one role that contains the clauses of both. */
@@ -209,11 +238,10 @@ function isRead(view: ComponentView, relation: string): boolean {
 }
 
 function describeSharing(shared: readonly string[], consumed: readonly string[]): string {
-  const list = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');
   const phrases: string[] = [];
-  if (shared.length > 0) phrases.push(`both components read ${list(shared)}`);
+  if (shared.length > 0) phrases.push(`both components read ${quotedList(shared)}`);
   if (consumed.length > 0)
-    phrases.push(`one component reads ${list(consumed)}, which the other derives`);
+    phrases.push(`one component reads ${quotedList(consumed)}, which the other derives`);
   return phrases.join('; ');
 }
 

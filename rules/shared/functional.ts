@@ -4,7 +4,7 @@
  */
 
 import { at } from '../../src/base/assert.ts';
-import { duplicateInsensitive, headDeterminesFact } from '../../src/language/analysis/delivery.ts';
+import { headDeterminesFact } from '../../src/language/analysis/delivery.ts';
 import { finding, type Question } from '../../src/language/analysis/finding.ts';
 import { functional } from '../../src/language/analysis/functional.ts';
 import { readsOf } from '../../src/language/ir/clause.ts';
@@ -21,7 +21,7 @@ import {
 } from '../../src/optimizer/rewrite/rule.ts';
 import { no, noBecauseOf, yes } from '../../src/proof/prove/condition-result.ts';
 import { fromFinding } from '../../src/proof/prove/questions.ts';
-import { sendersOf, wholeProgram } from './conditions.ts';
+import { otherSenders, repeatsUnobservable, sentTwice } from './conditions.ts';
 import {
   asComponent,
   draftOf,
@@ -133,20 +133,10 @@ export const repeatsHarmless: Condition = {
       if (clause.kind !== 'send') continue;
       const channel = channelNamed(move.program, clause.head.relation);
       if (channel === undefined) continue;
-      // Clients of a `bag` count the duplicates that the program sends, whatever the network does.
-      if (channel.flags.duplicating && !channel.flags.bag) continue;
-      const absorbed = duplicateInsensitive(wholeProgram(base, channel, move), channel);
+      const absorbed = repeatsUnobservable(base, channel, move);
       if (absorbed.kind === 'holds') continue;
-      const others = sendersOf(base, move.component.role, channel.name).filter(
-        (id) => id !== clause.id,
-      );
-      if (others.length > 0 && absorbed.kind === 'fails') {
-        return noBecauseOf(
-          channel,
-          'repeats',
-          `\`${clause.id}\` and \`${others.join('`, `')}\` may send one \`${channel.name}\` in one tick, which its reader would get twice`,
-        );
-      }
+      const others = otherSenders(base, move.component.role, clause);
+      if (others.length > 0 && absorbed.kind === 'fails') return sentTwice(channel, clause, others);
       const determined = headDeterminesFact(asComponent(move), clause);
       if (others.length === 0 && determined.kind === 'holds') continue;
       if (absorbed.kind === 'open') {

@@ -39,7 +39,6 @@ import type {
   Zones,
 } from '../language/plan/document.ts';
 import { survivalOf } from '../language/plan/survival.ts';
-import { logCondition } from '../language/plan/wording.ts';
 import { type Checked, loadProgram } from '../language/syntax/load.ts';
 import { printChecked } from '../language/syntax/round-trip.ts';
 import { certifyLink, type Link, linksOf, withCertificate } from '../proof/certify/chain.ts';
@@ -362,8 +361,7 @@ function requirementsOf(
 ): Pick<PlanDocument, 'cost' | 'logs' | 'survives' | 'requirements'> {
   const { zones } = request;
   const logs = logStatuses(original, request.localRecords);
-  const condition = logCondition(logs);
-  const survives = { ...survivalOf(original, zones?.count), ...(condition && { condition }) };
+  const survives = survivalOf(original, zones?.count);
   const isAssessed = hasRequirements(request) || !extracted.reached;
   return {
     cost: { ...document.cost, ...(zones && { zones }) },

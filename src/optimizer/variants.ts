@@ -11,7 +11,7 @@ import type { MeasuredLoad } from '../engine/sim/profile/profiler.ts';
 import type { Design } from '../language/ir/design.ts';
 import type { Keys } from '../language/ir/partition-key.ts';
 import type { Program } from '../language/ir/program.ts';
-import { channelNamed, hasJavaScript, roleNamed } from '../language/ir/schema.ts';
+import { hasJavaScript, isRequest, roleNamed } from '../language/ir/schema.ts';
 import { machinesOf, membersOf } from '../language/ir/size.ts';
 import type { ServiceParts } from '../language/replication/design.ts';
 import { logRolesIn } from '../language/replication/fusion.ts';
@@ -216,9 +216,7 @@ function countsOf(
   const commands = load.arrivals.filter(
     ({ channel }) => channel !== name('ordered') && channel !== name('close'),
   );
-  const isFromClients = (channel: string): boolean =>
-    roleNamed(program, channelNamed(program, channel)?.from ?? '')?.external === true;
-  const requests = commands.filter(({ channel }) => isFromClients(channel));
+  const requests = commands.filter(({ channel }) => isRequest(program, channel));
   // Other roles send to the first batchers only, so more batchers share only the clients' commands.
   const shared = messagesOf(requests) / messagesOf(commands) || 0;
   const shareOf = (count: number): number => 1 - shared + (shared * min) / count;

@@ -4,6 +4,7 @@
  */
 
 import { canonicalJson } from '../../../src/base/digest.ts';
+import { quotedList } from '../../../src/base/quoted.ts';
 import { referencesOf } from '../../../src/language/analysis/component.ts';
 import { partitioningPolicies } from '../../../src/language/analysis/partitioning/policies.ts';
 import { type Clause, readsOf } from '../../../src/language/ir/clause.ts';
@@ -90,7 +91,7 @@ function proposalOf(site: Site, moved: MovedClauses, { policy, spec }: KeyedForm
   const draft = drafterFor(site);
   const numbers = Object.fromEntries(built.numbered.map(({ name }) => [name, []]));
   const crossed = spec.crossings.map(({ name }) => `\`${name}\``).join(', ');
-  const broadcast = replicatedInputs.map((name) => `\`${name}\``).join(', ');
+  const broadcast = quotedList(replicatedInputs);
   const barrier = broadcast === '' ? '' : `, and broadcasts ${broadcast} in barrier rounds`;
   const text = printPolicy(spec.view, policy);
   return {

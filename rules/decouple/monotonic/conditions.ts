@@ -1,18 +1,23 @@
 /** The side conditions that are specific to `decouple/monotonic`. */
 
-import { duplicateInsensitive } from '../../../src/language/analysis/delivery.ts';
 import { finding, type Question } from '../../../src/language/analysis/finding.ts';
 import {
   logicallyPersisted,
   monotone,
 } from '../../../src/language/analysis/monotonicity/monotonicity.ts';
 import { atomsOf, readsOf } from '../../../src/language/ir/clause.ts';
-import { channelNamed, roleNamed } from '../../../src/language/ir/schema.ts';
+import { channelNamed } from '../../../src/language/ir/schema.ts';
 import type { Condition } from '../../../src/optimizer/rewrite/rule.ts';
-import { no, noBecauseOf, yes } from '../../../src/proof/prove/condition-result.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { lawsNeeded } from '../../../src/proof/prove/lattice-laws.ts';
 import { fromFinding } from '../../../src/proof/prove/questions.ts';
-import { lateComponents, lateSends, sendersOf, wholeProgram } from '../../shared/conditions.ts';
+import {
+  lateComponents,
+  lateSends,
+  otherSenders,
+  repeatsUnobservable,
+  sentTwice,
+} from '../../shared/conditions.ts';
 import { asComponent } from '../../shared/cut.ts';
 
 /**
@@ -42,7 +47,7 @@ export const moveMonotonic: Condition = {
  * No other clause sends on a channel that is now sent late. If one `put` triggers both
  * `note@d(x) :~ put(x)` and `note@d(x) :~ known(x)`, one process sends one message, but two
  * processes send two. This is harmless if the receiver is insensitive to duplicates, or if the
- * channel may duplicate anyway and does not go to clients.
+ * channel may duplicate anyway and is no `bag`.
  */
 export const singleSender: Condition = {
   name: 'said-in-one-place',
@@ -52,19 +57,11 @@ export const singleSender: Condition = {
     for (const clause of lateSends(match)) {
       const channel = channelNamed(site.program, clause.head.relation);
       if (channel === undefined) continue;
-      const goesToClients = roleNamed(site.program, channel.to)?.external === true;
-      const others = sendersOf(base, move.component.role, channel.name).filter(
-        (id) => id !== clause.id,
-      );
-      if (others.length === 0 || (channel.flags.duplicating && !goesToClients)) continue;
-      const absorbed = duplicateInsensitive(wholeProgram(base, channel, site), channel);
+      const others = otherSenders(base, move.component.role, clause);
+      if (others.length === 0) continue;
+      const absorbed = repeatsUnobservable(base, channel, site);
+      if (absorbed.kind === 'fails') return sentTwice(channel, clause, others);
       if (absorbed.kind === 'open') questions.push(...absorbed.questions);
-      if (absorbed.kind !== 'fails') continue;
-      return noBecauseOf(
-        channel,
-        'repeats',
-        `\`${clause.id}\` and \`${others.join('`, `')}\` may send one \`${channel.name}\` in one tick, which its reader would get twice`,
-      );
     }
     return fromFinding(finding([], questions), base);
   },

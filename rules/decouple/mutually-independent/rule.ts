@@ -3,7 +3,7 @@
 import { defined } from '../../../src/base/assert.ts';
 import { sum } from '../../../src/base/collections.ts';
 import { sortedBy } from '../../../src/base/order.ts';
-import { duplicateInsensitive } from '../../../src/language/analysis/delivery.ts';
+import { quotedList } from '../../../src/base/quoted.ts';
 import { finding, type Question } from '../../../src/language/analysis/finding.ts';
 import { atomsOf, type Head, type HeadArgument } from '../../../src/language/ir/clause.ts';
 import { eventRelations, isEventClause } from '../../../src/language/ir/events.ts';
@@ -28,7 +28,7 @@ import {
   ownMessagesStay,
   ownsState,
   redirectable,
-  wholeProgram,
+  repeatsUnobservable,
 } from '../../shared/conditions.ts';
 import { independentGroups, type KnownClause, limitPieces, PIECES_MAX } from '../../shared/cut.ts';
 
@@ -84,7 +84,7 @@ function moveGroup(site: Site, group: readonly KnownClause[]): Proposal {
     move: group,
     relayed: [],
     forwards: [],
-    summary: `${heads.map((name) => `\`${name}\``).join(', ')} on a process of its own`,
+    summary: `${quotedList(heads)} on a process of its own`,
   };
 }
 
@@ -99,8 +99,7 @@ const oneSender: Condition = {
     for (const head of sendsWithoutEvent(move)) {
       if (!sendsWithoutEvent(stay).some((other) => mayCoincide(head, other))) continue;
       const channel = defined(channelNamed(site.program, head.relation), 'a send has a channel');
-      if (channel.flags.duplicating && !channel.flags.bag) continue;
-      const absorbed = duplicateInsensitive(wholeProgram(base, channel, site), channel);
+      const absorbed = repeatsUnobservable(base, channel, site);
       if (absorbed.kind === 'fails') {
         return noBecauseOf(
           channel,

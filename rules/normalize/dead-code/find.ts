@@ -5,16 +5,13 @@ import { reachable } from '../../../src/base/graph.ts';
 import { type Clause, type Literal, readsOf } from '../../../src/language/ir/clause.ts';
 import { evaluateConstant, parameterValues } from '../../../src/language/ir/constant.ts';
 import type { Channel, Program, Role } from '../../../src/language/ir/program.ts';
-import { relationsIn, roleNamed } from '../../../src/language/ir/schema.ts';
+import { isExternal, relationsIn } from '../../../src/language/ir/schema.ts';
 import type { DeadCode } from '../../../src/proof/certify/witness.ts';
 
 /** Checks whether no client and no clause sends on the channel. */
 export function isSilent(program: Program, { name, from }: Channel): boolean {
   const isSent = ({ kind, head }: Clause): boolean => kind === 'send' && head.relation === name;
-  return (
-    roleNamed(program, from)?.external !== true &&
-    !program.roles.some(({ clauses }) => clauses.some(isSent))
-  );
+  return !isExternal(program, from) && !program.roles.some(({ clauses }) => clauses.some(isSent));
 }
 
 /**

@@ -3,7 +3,6 @@
  * columns that their proofs use.
  */
 
-import { reachable } from '../../../src/base/graph.ts';
 import {
   equationsOf,
   inferDependencies,
@@ -11,13 +10,12 @@ import {
 import { expressionOf } from '../../../src/language/analysis/partitioning/key-functions.ts';
 import { atomOf, type Clause, type Literal, readsOf } from '../../../src/language/ir/clause.ts';
 import type { Expression } from '../../../src/language/ir/expression.ts';
-import { callsIn } from '../../../src/language/ir/expression.ts';
 import { undefinedCase } from '../../../src/language/ir/partial-operations.ts';
 import { keyExpression } from '../../../src/language/ir/partition-key.ts';
 import { expressionsOf } from '../../../src/language/ir/pattern.ts';
 import { printExpression } from '../../../src/language/ir/print/expression.ts';
 import type { Program, Role } from '../../../src/language/ir/program.ts';
-import { roleNamed, visibleIn } from '../../../src/language/ir/schema.ts';
+import { calledFunctions, roleNamed, visibleIn } from '../../../src/language/ir/schema.ts';
 import type { Condition, Match } from '../../../src/optimizer/rewrite/rule.ts';
 import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import {
@@ -93,16 +91,12 @@ export const totalKeys: Condition = {
 
 /** A function that the program calls only under guards is probably partial. */
 function isCalledUnguarded(program: Program, name: string): boolean {
-  const calleesOf = (caller: string): readonly string[] =>
-    program.functions.flatMap((each) =>
-      each.name === caller && each.body ? callsIn(each.body) : [],
-    );
   const canBeFalse = (literal: Literal): boolean =>
     literal.kind !== 'bind' && roleNamed(program, atomOf(literal)?.relation ?? '') === undefined;
   return program.roles
     .flatMap(({ clauses }) => clauses)
     .filter(({ body }) => body.filter(canBeFalse).length === 1)
-    .some((clause) => reachable(expressionsOf(clause).flatMap(callsIn), calleesOf).has(name));
+    .some((clause) => calledFunctions(program, expressionsOf(clause)).has(name));
 }
 
 /**

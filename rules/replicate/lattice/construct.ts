@@ -21,7 +21,7 @@ import { changeRole, dropUnusedVariables } from '../../../src/language/ir/edit.t
 import { type Expression, int, variable } from '../../../src/language/ir/expression.ts';
 import { namesIn } from '../../../src/language/ir/names.ts';
 import type { Channel, Program, Relation } from '../../../src/language/ir/program.ts';
-import { roleNamed } from '../../../src/language/ir/schema.ts';
+import { isExternal } from '../../../src/language/ir/schema.ts';
 import type { Store } from '../../../src/language/ir/stale.ts';
 import { type Column, INT } from '../../../src/language/ir/type.ts';
 import type { GossipNames, Replicated } from '../../../src/proof/certify/witness.ts';
@@ -113,9 +113,7 @@ function keyOf(columns: readonly Column[]): readonly Column[] {
  * the same replica, so it reads its own writes.
  */
 function sessionOf(program: Program, { columns }: Channel): Expression {
-  const client = columns.find(
-    ({ type }) => type.kind === 'id' && roleNamed(program, type.role)?.external,
-  );
+  const client = columns.find(({ type }) => type.kind === 'id' && isExternal(program, type.role));
   if (client !== undefined) return call('ordinal', variable(client.name));
   const items = namesOf(keyOf(columns));
   return call('hash', items.length > 1 ? { kind: 'tuple', items } : (items[0] ?? int(0)));

@@ -13,6 +13,7 @@ import { namesOf, referencesOf } from '../../../src/language/analysis/component.
 import { eventRelations } from '../../../src/language/analysis/events.ts';
 import { type Clause, readsOf } from '../../../src/language/ir/clause.ts';
 import type { Channel } from '../../../src/language/ir/program.ts';
+import { channelNamed, roleNamed } from '../../../src/language/ir/schema.ts';
 import { externalInputs } from '../../../src/optimizer/rewrite/component-view.ts';
 import { RATE_MIN, type Site } from '../../../src/optimizer/rewrite/rule.ts';
 import { asComponent, clausesKey, type KnownClause, readersIn } from '../cut.ts';
@@ -207,7 +208,7 @@ function closure(index: ClauseIndex, start: readonly KnownClause[]): MovedClause
 
 /** Returns the channel on which a clause sends. */
 export function channelOf({ view }: Pick<Site, 'view'>, { head }: Clause): Channel {
-  const found = view.program.channels.find((channel) => channel.name === head.relation);
+  const found = channelNamed(view.program, head.relation);
   return defined(found, 'a sending clause names a declared channel');
 }
 
@@ -216,6 +217,6 @@ export function addressOf(
   { view }: Pick<Site, 'view'>,
   channel: Channel,
 ): { kind: 'id'; role: string } {
-  const to = view.program.roles.find((role) => role.name === channel.to);
+  const to = roleNamed(view.program, channel.to);
   return { kind: 'id', role: to?.of ?? channel.to };
 }

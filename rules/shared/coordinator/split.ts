@@ -33,6 +33,7 @@ import type {
   Role,
   StaticRelation,
 } from '../../../src/language/ir/program.ts';
+import { channelNamed } from '../../../src/language/ir/schema.ts';
 import { type Column, INT } from '../../../src/language/ir/type.ts';
 import type { ComponentView } from '../../../src/optimizer/rewrite/component-view.ts';
 import { asComponent } from '../cut.ts';
@@ -419,6 +420,6 @@ function shareOf(sum: string): string {
 
 export function columnsOf(view: ComponentView, name: string): readonly Column[] {
   const relation = view.role.relations.find((each) => each.name === name);
-  const channel = view.program.channels.find((each) => each.name === name);
+  const channel = channelNamed(view.program, name);
   return relation?.columns ?? channel?.columns ?? [];
 }

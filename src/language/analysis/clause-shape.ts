@@ -10,6 +10,7 @@ import {
   plainArguments,
 } from '../ir/clause.ts';
 import type { Expression } from '../ir/expression.ts';
+import { channelNamed } from '../ir/schema.ts';
 import type { Type } from '../ir/type.ts';
 import { type Component, namesOf, type Read, readsOf } from './component.ts';
 
@@ -96,7 +97,7 @@ export function requiredReads(component: Component, clause: Clause): readonly Re
 export function columnTypes(component: Component, name: string): readonly Type[] {
   const visible = namesOf(component).get(name);
   if (visible !== undefined) return visible.columns.map((column) => column.type);
-  const channel = component.program.channels.find((each) => each.name === name);
+  const channel = channelNamed(component.program, name);
   return (channel?.columns ?? []).map((column) => column.type);
 }
 

@@ -9,7 +9,7 @@ import { memoized } from '../../base/memoized.ts';
 import { sortedStrings } from '../../base/order.ts';
 import type { Atom, Clause } from '../ir/clause.ts';
 import type { Program, Relation, Role } from '../ir/program.ts';
-import { isStatic, type VisibleNames, visibleIn } from '../ir/schema.ts';
+import { isStatic, roleNamed, type VisibleNames, visibleIn } from '../ir/schema.ts';
 
 export interface Component {
   readonly program: Program;
@@ -50,7 +50,7 @@ export interface ComponentInterface {
 
 /** Returns the component with all clauses of a role. Throws if the role does not exist. */
 export function componentOfRole(program: Program, role: string): Component {
-  const found = program.roles.find((each) => each.name === role);
+  const found = roleNamed(program, role);
   const owner = defined(found, 'roles are looked up by names taken from the program');
   return wholeRole(program, owner);
 }

@@ -9,6 +9,7 @@
 
 import { type Clause, isPersist } from '../ir/clause.ts';
 import type { Channel, Program } from '../ir/program.ts';
+import { channelNamed, isExternal, roleNamed } from '../ir/schema.ts';
 import {
   type Component,
   componentOfRole,
@@ -45,8 +46,6 @@ export interface Delivery {
 }
 
 export function deliveries(program: Program): readonly Delivery[] {
-  const isExternal = (name: string): boolean =>
-    program.roles.some((role) => role.name === name && role.external);
   return program.channels.map((channel) => ({
     channel: channel.name,
     from: channel.from,
@@ -54,8 +53,8 @@ export function deliveries(program: Program): readonly Delivery[] {
     order: channel.flags.ordered ? 'per-sender' : 'none',
     mayBeLost: channel.flags.lossy,
     mayBeRepeated: channel.flags.duplicating,
-    clientVisible: isExternal(channel.to),
-    clientSent: isExternal(channel.from),
+    clientVisible: isExternal(program, channel.to),
+    clientSent: isExternal(program, channel.from),
     duplicateInsensitive: duplicateInsensitive(program, channel),
   }));
 }
@@ -72,7 +71,7 @@ function absorbedByChannel(program: Program, channel: Channel, visited: Visited)
   const key = `/${channel.name}`;
   if (visited.has(key)) return HOLDS;
   visited.add(key);
-  const receiver = program.roles.find((role) => role.name === channel.to);
+  const receiver = roleNamed(program, channel.to);
   if (receiver === undefined) return HOLDS;
   if (receiver.external) {
     if (!channel.flags.bag) return HOLDS;
@@ -105,14 +104,11 @@ function absorbedByClause(
   }
   const head = clause.head.relation;
   if (clause.kind === 'send') {
-    const channel = component.program.channels.find((each) => each.name === head);
+    const channel = channelNamed(component.program, head);
     if (channel === undefined) return HOLDS;
     // On a `bag` channel to clients, duplicates that the program sends are observable even if the
     // network may also duplicate. So `duplicating` only excuses internal channels.
-    const isExternal = component.program.roles.some(
-      (each) => each.name === channel.to && each.external,
-    );
-    if (channel.flags.duplicating && !isExternal) return HOLDS;
+    if (channel.flags.duplicating && !isExternal(component.program, channel.to)) return HOLDS;
     return absorbedByChannel(component.program, channel, visited);
   }
   if (derivations(component).get(head)?.some(isPersist)) {

@@ -10,6 +10,7 @@
 
 import { stronglyConnected } from '../../base/graph.ts';
 import { sortedStrings } from '../../base/order.ts';
+import { quotedList } from '../../base/quoted.ts';
 import type { Clause } from '../ir/clause.ts';
 import { hasLattice } from './clause-shape.ts';
 import { type Component, derivations, readsOf, referencesOf, relationOf } from './component.ts';
@@ -51,7 +52,7 @@ function nonFunctionalReasons(component: Component, clause: Clause): readonly Re
   }
   if (reads.length > 1) {
     const names = reads.map((read) => read.relation);
-    const text = `it joins ${names.map((each) => `\`${each}\``).join(', ')}`;
+    const text = `it joins ${quotedList(names)}`;
     reasons.push(reason('join', clause.id, names, text));
   }
   const touched = sortedStrings([name, ...referencesOf(component, clause)]);
@@ -76,7 +77,7 @@ function recursionReasons(component: Component): readonly Reason[] {
       const names = sortedStrings(scc.nodes);
       const clauses = names.flatMap((name) => derived.get(name) ?? []);
       const carried = clauses.find((clause) => clause.kind === 'next');
-      const list = names.map((name) => `\`${name}\``).join(', ');
+      const list = quotedList(names);
       return carried === undefined
         ? reason('recursion', clauses[0]?.id ?? null, names, `${list} depends on itself`)
         : reason('state', carried.id, names, `${list} is kept from tick to tick`);

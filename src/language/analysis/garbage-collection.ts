@@ -12,8 +12,10 @@
  */
 
 import { memoized } from '../../base/memoized.ts';
+import { quotedList } from '../../base/quoted.ts';
 import { type Atom, atomOf, type Clause, isPersist } from '../ir/clause.ts';
 import type { Expression } from '../ir/expression.ts';
+import { channelNamed } from '../ir/schema.ts';
 import { onlyGuard, persistenceOf } from './clause-shape.ts';
 import {
   type Component,
@@ -67,7 +69,7 @@ function checkCollection(
   const { inputs } = interfaceOf(component);
   const outside = guards.filter((name) => !derived.has(name) || inputs.includes(name));
   if (outside.length > 0) {
-    const list = outside.map((name) => `\`${name}\``).join(', ');
+    const list = quotedList(outside);
     const text = `deletion from \`${relation}\` depends on ${list}, which comes from outside the component`;
     return finding([reason('forgets-elsewhere', clause.id, [relation, ...outside], text)]);
   }
@@ -82,7 +84,7 @@ function deletionQuestion(
   relation: string,
   guards: readonly string[],
 ): Question {
-  const list = guards.map((name) => `\`${name}\``).join(', ');
+  const list = quotedList(guards);
   const when = list === '' ? '' : ` on ${list}`;
   return {
     kind: 'forgetting',
@@ -187,7 +189,7 @@ function isReadPerFact(component: Component, guard: string): boolean {
 
 function mayRepeat(component: Component, channel: string): boolean {
   const { program } = component;
-  const found = program.channels.find((each) => each.name === channel);
+  const found = channelNamed(program, channel);
   const receiver = program.roles.find((role) => role.name === found?.to);
   if (found === undefined) return false;
   return receiver?.external === true ? !found.flags.bag : found.flags.duplicating;

@@ -1,8 +1,10 @@
 /** Name lookup in a program: roles, channels, and the relations that a role's clauses can read. */
 
 import { groupBy } from '../../base/collections.ts';
+import { reachable } from '../../base/graph.ts';
 import { memoized } from '../../base/memoized.ts';
 import { atomOf } from './clause.ts';
+import { callsIn, type Expression } from './expression.ts';
 import type { Channel, Dependency, Invariant, Program, Role } from './program.ts';
 import { type Column, printType } from './type.ts';
 
@@ -33,6 +35,17 @@ const channelsFrom = memoized((channels: readonly Channel[]) =>
 
 export function roleNamed({ roles }: Pick<Program, 'roles'>, name: string): Role | undefined {
   return rolesByName(roles).get(name);
+}
+
+/** Checks whether the role stands for clients. */
+export function isExternal(program: Pick<Program, 'roles'>, role: string): boolean {
+  return roleNamed(program, role)?.external === true;
+}
+
+/** Checks whether the name is that of a channel on which clients send. */
+export function isRequest(program: Program, name: string): boolean {
+  const channel = channelNamed(program, name);
+  return channel !== undefined && isExternal(program, channel.from);
 }
 
 export function channelNamed({ channels }: Program, name: string): Channel | undefined {
@@ -184,4 +197,20 @@ export function isEmbedded({ functions }: Program, name: string): boolean {
 
 export function hasJavaScript({ functions }: Program): boolean {
   return functions.some(({ code }) => code !== undefined);
+}
+
+/** Returns the functions that the expressions call, directly or through declared functions. */
+export function calledFunctions(
+  { functions }: Program,
+  expressions: readonly Expression[],
+): ReadonlySet<string> {
+  return reachable(expressions.flatMap(callsIn), (name) => {
+    const body = functions.find((each) => each.name === name)?.body;
+    return body == null ? [] : callsIn(body);
+  });
+}
+
+/** Returns the channels from a role to itself. */
+export function loopbackChannels(program: Program, role: string): readonly Channel[] {
+  return inboundChannels(program, role).filter(({ from }) => from === role);
 }

@@ -8,6 +8,7 @@ import type { Diagnostic } from '../../base/diagnostic.ts';
 import { sha256 } from '../../base/digest.ts';
 import { describeJson, fieldName, parseJson, valueAt } from '../../base/json-document.ts';
 import { err, ok, type Result } from '../../base/result.ts';
+import { serviceDesignSchema } from '../ir/design-schema.ts';
 import { PLAN_SCHEMA, type PlanDocument } from './document.ts';
 import { zonesMax } from './machines.ts';
 import { codecMessages } from './messages.ts';
@@ -62,16 +63,7 @@ const deployment = summary.extend({
 });
 
 /** The keys of groups are plain columns. */
-const design = z.record(
-  z.string(),
-  z.object({
-    isBatched: z.boolean(),
-    keys: z.record(z.string(), z.array(count)).nullable(),
-    reads: texts.exactOptional(),
-    embedsBatchers: z.literal(true).exactOptional(),
-    isFused: z.literal(true).exactOptional(),
-  }),
-);
+const design = z.record(z.string(), serviceDesignSchema(z.record(z.string(), z.array(count))));
 
 const placement = z.array(z.object({ machine: count, zone: count, nodes: texts })).exactOptional();
 
@@ -86,7 +78,6 @@ const survival = z.object({
   machines: count.exactOptional(),
   zones: count.exactOptional(),
   limitedBy: texts,
-  condition: z.string().exactOptional(),
 });
 
 const logStatus = z.object({

@@ -8,7 +8,7 @@ import { atomOf, type Clause, readsOf } from '../ir/clause.ts';
 import { variablesOf } from '../ir/expression.ts';
 import { namesIn } from '../ir/names.ts';
 import type { Program, Role } from '../ir/program.ts';
-import { channelNamed, roleNamed } from '../ir/schema.ts';
+import { channelNamed, isRequest, roleNamed } from '../ir/schema.ts';
 import type { PlacedComponent, Placement } from './placement.ts';
 
 type Job = 'Worker' | 'Sender' | 'Collector' | 'Storage' | 'Sequencer';
@@ -51,9 +51,8 @@ function jobOf(
   const leads = forwards.some(({ channel, counts }) => counts && derived.has(channel.name));
   if (leads && !base.channels.some(({ name }) => derived.has(name))) return 'Sequencer';
   const { relations = [] } = roleNamed(base, role) ?? {};
-  const isRequest = (name: string): boolean =>
-    roleNamed(base, channelNamed(base, name)?.from ?? '')?.external === true;
-  if (relayed.length > 0 || clauses.flatMap(readsOf).some(isRequest)) return 'Worker';
+  if (relayed.length > 0 || clauses.flatMap(readsOf).some((name) => isRequest(base, name)))
+    return 'Worker';
   if (clauses.some((clause) => countsSenders(clause, relations))) return 'Collector';
   if (relations.some(({ name, durable }) => durable && derived.has(name))) return 'Storage';
   const kinds = new Set(clauses.map(({ kind }) => kind));

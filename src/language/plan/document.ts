@@ -83,8 +83,6 @@ export interface Survival {
   readonly zones?: number;
   /** The roles that make the number 0, or unknown. */
   readonly limitedBy: readonly string[];
-  /** Present if the numbers rest on a log without a shipped proof. It is a clause that starts with `if`. */
-  readonly condition?: string;
 }
 
 /** A requirement, named like its flag. */

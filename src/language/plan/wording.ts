@@ -3,7 +3,13 @@
 import { counted } from '../../base/counted.ts';
 import { rate } from '../../base/figures.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
-import type { Assessment, BlockedRewrite, LogStatus, PlanDocument, Survival } from './document.ts';
+import type {
+  Assessment,
+  BlockedRewrite,
+  FrontierPoint,
+  LogStatus,
+  PlanDocument,
+} from './document.ts';
 import { processesOf } from './machines.ts';
 
 /** States the predicted value of the objective. For `machines`, that is the throughput. */
@@ -75,9 +81,9 @@ export function relaxationText(alternatives: Assessment['relax']): string {
 }
 
 /** Says after which crashes the plan still answers. */
-export function survivalText(
-  { machines, zones = 0, limitedBy, condition }: Survival = { limitedBy: [] },
-): string {
+export function survivalText({ survives, logs }: PlanDocument): string {
+  const { machines, zones = 0, limitedBy = [] } = survives ?? {};
+  const condition = logCondition(logs);
   const roles = limitedBy.join(' or ');
   if (machines === undefined) return 'the same crashes as the protocol as written';
   if (machines === 0) return `no crash of ${roles}`;
@@ -104,6 +110,23 @@ export function logText({ name, proof, uncovered }: LogStatus): string {
 /** Returns whether the request allows this many machines. */
 export function isWithinLimit(machines: number, { machinesMax }: PlanDocument['cost']): boolean {
   return machinesMax === undefined || machines <= machinesMax;
+}
+
+/** Returns whether the request asks for the most throughput, rather than for a given rate. */
+export function maximizesThroughput({ objective, target }: PlanDocument['cost']): boolean {
+  return objective === 'throughput' && target === undefined;
+}
+
+/** Returns whether a point of the front would serve the request better than the chosen plan. */
+export function isPassedOver(
+  { plan, cost }: Pick<PlanDocument, 'plan' | 'cost'>,
+  point: FrontierPoint,
+): boolean {
+  return (
+    maximizesThroughput(cost) &&
+    isWithinLimit(point.machines, cost) &&
+    point.throughput > plan.predicted.throughput
+  );
 }
 
 /** Returns false if the original needs more machines than the request allows. */
@@ -133,8 +156,7 @@ export function whyUnchanged(document: PlanDocument): string | null {
   const within = frontier.filter(({ machines }) => isWithinLimit(machines, cost));
   const gain = (within.at(-1)?.throughput ?? 0) / original.predicted.throughput;
   // A smaller gain would be printed as 1.00x.
-  const hasFasterPlan =
-    cost.objective === 'throughput' && cost.target === undefined && gain >= 1.005;
+  const hasFasterPlan = maximizesThroughput(cost) && gain >= 1.005;
   if (!hasFasterPlan) {
     if (blocked.length === 0 && search.stop === 'skipped') {
       return 'Neither batches nor groups help under this cost model and machine limit.';

@@ -22,6 +22,7 @@ import { channelNamed } from '../ir/schema.ts';
 import { BOOL, INT, type Type } from '../ir/type.ts';
 import { elementOf } from '../ir/typing.ts';
 import type { Expansion } from './expansion.ts';
+import { addressedColumns } from './rows.ts';
 import { relationOf } from './state.ts';
 
 type Aggregate = Extract<HeadArgument, { kind: 'aggregate' }>;
@@ -108,13 +109,15 @@ export function splitSums(expansion: Expansion, role: string): void {
 
 function splitSumsOf(expansion: Expansion, role: string, clause: Clause): void {
   const { args, types: written } = addressedHead(expansion, role, clause);
-  const types: Type[] = [];
-  const addColumn = (type: Type): Expression => variable(`v${types.push(type) - 1}`);
-  const results = args
-    .flatMap((arg) => Array.from({ length: widthOf(arg) }, () => isSum(arg)))
-    .map((isSummed, index) =>
-      isSummed ? totalOf(addColumn(INT), addColumn(INT)) : addColumn(at(written, index)),
-    );
+  const isSummed = args.flatMap((arg) => Array.from({ length: widthOf(arg) }, () => isSum(arg)));
+  // A sum takes two columns of the helper, one for each digit. Any other value takes one.
+  const typesByValue = written.map((type, index) => (isSummed[index] ? [INT, INT] : [type]));
+  const types = typesByValue.flat();
+  const columns = variables(columnNames(types));
+  const results = isSummed.map((isTotal, index) => {
+    const first = typesByValue.slice(0, index).flat().length;
+    return isTotal ? totalOf(at(columns, first), at(columns, first + 1)) : at(columns, first);
+  });
   const digits = addHelper(expansion, role, `digits_${clause.head.relation}`, types);
   const digitArgs = args.flatMap((arg) =>
     isSum(arg) ? [sumOfDigits(arg, '/'), sumOfDigits(arg, '%')] : [arg],
@@ -146,11 +149,11 @@ export function separateAggregates(expansion: Expansion, role: string, clause: C
 function addressedHead(expansion: Expansion, role: string, { head }: Clause) {
   const { relation, destination, args } = head;
   const channel = destination && channelNamed(expansion.program, relation);
-  const { columns } = channel ?? relationOf(expansion.role(role), relation);
+  const columns = channel
+    ? addressedColumns(channel, channel.to)
+    : relationOf(expansion.role(role), relation).columns;
   const types = columns.map(({ type }) => valueType(expansion.program, type));
-  if (!destination || !channel) return { args, types };
-  const receiver: Type = { kind: 'id', role: channel.to };
-  return { args: [plain(destination), ...args], types: [receiver, ...types] };
+  return { args: destination && channel ? [plain(destination), ...args] : args, types };
 }
 
 /** A lattice column of a helper would merge groups that the written head keeps apart. */

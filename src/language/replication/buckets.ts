@@ -16,7 +16,7 @@ import { eventRelations, isEventClause } from '../ir/events.ts';
 import { type Expression, int, WILDCARD } from '../ir/expression.ts';
 import { type Keys, keyExpression } from '../ir/partition-key.ts';
 import type { Channel, Role } from '../ir/program.ts';
-import { inboundChannels, roleNamed } from '../ir/schema.ts';
+import { inboundChannels, isExternal } from '../ir/schema.ts';
 import { type Column, INT, STRING } from '../ir/type.ts';
 import { typeOf } from '../ir/typing.ts';
 import { separateAggregates } from './aggregates.ts';
@@ -222,7 +222,7 @@ export class Buckets {
       }
       const sender =
         args[columns.findIndex(({ type }) => type.kind === 'id' && type.role === from)];
-      if (sender !== undefined && roleNamed(expansion.program, from)?.external) {
+      if (sender !== undefined && isExternal(expansion.program, from)) {
         clauses.push(send(this.#redirectTo(from), sender, [bucket], [arrives, holds(foreign, [])]));
       }
       expansion.addClauses(this.#role, clauses, name);

@@ -4,16 +4,15 @@
  * `rejects()`. A role that cannot have such a fault needs none of this.
  */
 
-import { reachable } from '../../base/graph.ts';
 import { lacks } from '../ir/build.ts';
 import { type Atom, type Clause, defaultAtoms } from '../ir/clause.ts';
 import { eventRelations } from '../ir/events.ts';
-import { callsIn, type Expression, variablesOf } from '../ir/expression.ts';
+import { type Expression, variablesOf } from '../ir/expression.ts';
 import { undefinedCase } from '../ir/partial-operations.ts';
 import { boundBy, expressionsOf } from '../ir/pattern.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { specificationGateName } from '../ir/rejection.ts';
-import { isEmbedded } from '../ir/schema.ts';
+import { calledFunctions, isEmbedded } from '../ir/schema.ts';
 import type { Lattice } from '../ir/type.ts';
 import { isSum } from './aggregates.ts';
 import type { Expansion } from './expansion.ts';
@@ -46,11 +45,7 @@ function isPartial(program: Program, lattice: Lattice): boolean {
 
 /** No clause tests whether a result is too large, or whether JavaScript throws. */
 function failsUntested(program: Program, expressions: readonly Expression[]): boolean {
-  const called = reachable(expressions.flatMap(callsIn), (name) => {
-    const body = program.functions.find((each) => each.name === name)?.body;
-    return body == null ? [] : callsIn(body);
-  });
-  return [...called].some(
+  return [...calledFunctions(program, expressions)].some(
     (name) => ['concat', 'str', 'sign'].includes(name) || isEmbedded(program, name),
   );
 }

@@ -1,14 +1,14 @@
 /** Keeps the messages of a replicated role to itself in its state (`std/loopback.ir`). */
 
 import { holds, now, volatile } from '../ir/build.ts';
-import { inboundChannels } from '../ir/schema.ts';
+import { loopbackChannels } from '../ir/schema.ts';
 import type { Expansion, Module } from './expansion.ts';
 import { divertedMessage, divertMessages } from './messages.ts';
 import { copyName } from './rows.ts';
 
 /** Turns each channel from the role to itself into a relation of the same name. */
 export function addLoopback(expansion: Expansion, role: string, template: Module): void {
-  const channels = inboundChannels(expansion.program, role).filter(({ from }) => from === role);
+  const channels = loopbackChannels(expansion.program, role);
   if (channels.length === 0) return;
   const { rows, ports } = divertMessages(expansion, role, channels);
   const existing = { server: role, ...ports };

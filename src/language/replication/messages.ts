@@ -1,6 +1,5 @@
 /** Makes the send clauses of a role derive relations, so that a template decides what is sent. */
 
-import { unusedName } from '../../base/unused-name.ts';
 import { plain, variables } from '../ir/build.ts';
 import { type Clause, plainArguments } from '../ir/clause.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
@@ -9,18 +8,12 @@ import type { Channel } from '../ir/program.ts';
 import { type Column, hasLattice, INT } from '../ir/type.ts';
 import { separateAggregates } from './aggregates.ts';
 import type { Expansion } from './expansion.ts';
-import { copyName, namesOf, type Row, tupleOf } from './rows.ts';
+import { addressedColumns, copyName, namesOf, type Row, tupleOf } from './rows.ts';
 
 /** What a template needs to know of a role: its schemas, and the relation of each port. */
 export interface Diverted {
   readonly rows: readonly Row[];
   readonly ports: Readonly<Record<string, string>>;
-}
-
-/** Returns the columns of a message, after one for its receiver, a member of `role`. */
-export function addressedColumns({ columns }: Pick<Row, 'columns'>, role: string): Column[] {
-  const name = unusedName('to', new Set(namesOf(columns)));
-  return [{ name, type: { kind: 'id', role } }, ...columns];
 }
 
 /** Makes the selected clauses that send on `channel` derive `relation`, with `addressedColumns`. */
@@ -70,15 +63,42 @@ export function divertedMessage(
   channel: Channel,
 ): Record<'args' | 'values', readonly Expression[]> {
   const args = variables(namesOf(addressedColumns(channel, channel.to)));
-  const values = variables(namesOf(channel.columns)).map(
-    (of, index): Expression =>
-      isLattice(channel, index) ? { kind: 'component', of, index: 0 } : of,
-  );
+  const values = mapLattices(channel, variables(namesOf(channel.columns)), unboxed);
   return { args, values };
 }
 
-function isLattice({ columns }: Channel, index: number): boolean {
-  return columns[index]?.type.kind === 'lattice';
+type ValueMap = (value: Expression) => Expression;
+
+const boxed: ValueMap = (value) => tupleOf([value, int(0)]);
+const unboxed: ValueMap = (of) => ({ kind: 'component', of, index: 0 });
+
+/** Changes the values of a message that stand in lattice columns. */
+function mapLattices(
+  { columns }: Channel,
+  values: readonly Expression[],
+  change: ValueMap,
+): readonly Expression[] {
+  return values.map((value, index) =>
+    columns[index]?.type.kind === 'lattice' ? change(value) : value,
+  );
+}
+
+function sendsOn({ kind, head }: Clause, channel: Channel): boolean {
+  return kind === 'send' && head.relation === channel.name;
+}
+
+function mapSentLattices(
+  expansion: Expansion,
+  role: string,
+  channel: Channel,
+  change: ValueMap,
+): void {
+  const changed = (clause: Clause): Clause => {
+    if (!sendsOn(clause, channel)) return clause;
+    const args = mapLattices(channel, plainArguments(clause.head), change).map(plain);
+    return { ...clause, head: { ...clause.head, args } };
+  };
+  expansion.change(role, ({ clauses }) => ({ clauses: clauses.map(changed) }));
 }
 
 /**
@@ -91,18 +111,10 @@ export function boxLattices(
   channel: Channel,
 ): readonly Column[] {
   if (!hasLattice(channel.columns)) return channel.columns;
-  const sends = ({ kind, head }: Clause) => kind === 'send' && head.relation === channel.name;
-  for (const clause of expansion.role(role).clauses.filter(sends)) {
-    separateAggregates(expansion, role, clause);
+  for (const clause of expansion.role(role).clauses) {
+    if (sendsOn(clause, channel)) separateAggregates(expansion, role, clause);
   }
-  const boxed = (clause: Clause): Clause => {
-    if (!sends(clause)) return clause;
-    const args = plainArguments(clause.head).map((value, index) =>
-      plain(isLattice(channel, index) ? tupleOf([value, int(0)]) : value),
-    );
-    return { ...clause, head: { ...clause.head, args } };
-  };
-  expansion.change(role, ({ clauses }) => ({ clauses: clauses.map(boxed) }));
+  mapSentLattices(expansion, role, channel, boxed);
   return channel.columns.map(({ name, type }) => ({
     name,
     type: type.kind === 'lattice' ? { kind: 'tuple', items: [type, INT] } : type,
@@ -111,12 +123,5 @@ export function boxLattices(
 
 /** Makes the role send the lattice values that `boxLattices` has put into tuples. */
 export function unboxLattices(expansion: Expansion, role: string, channel: Channel): void {
-  const unboxed = (clause: Clause): Clause => {
-    if (clause.kind !== 'send' || clause.head.relation !== channel.name) return clause;
-    const args = plainArguments(clause.head).map((of, index) =>
-      plain(isLattice(channel, index) ? { kind: 'component', of, index: 0 } : of),
-    );
-    return { ...clause, head: { ...clause.head, args } };
-  };
-  expansion.change(role, ({ clauses }) => ({ clauses: clauses.map(unboxed) }));
+  mapSentLattices(expansion, role, channel, unboxed);
 }

@@ -9,8 +9,8 @@ import type { Channel, Program } from '../ir/program.ts';
 import { channelNamed, onceChannels, outboundChannels } from '../ir/schema.ts';
 import { idempotentIdMin, idsAhead, sessionChannelNames } from '../ir/sessions.ts';
 import type { Expansion, Instance, Module } from './expansion.ts';
-import { addressedColumns, boxLattices, divertSends, unboxLattices } from './messages.ts';
-import { copyName, type Row } from './rows.ts';
+import { boxLattices, divertSends, unboxLattices } from './messages.ts';
+import { addressedColumns, copyName, type Row } from './rows.ts';
 
 /** A channel that answers a request. `id` is the index of the request id, or -1 if it has none. */
 export interface Reply {

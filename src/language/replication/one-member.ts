@@ -13,7 +13,10 @@ import type { Invariant, Program } from '../ir/program.ts';
 import { channelNamed } from '../ir/schema.ts';
 import { bottomUp, mapClause } from './rewrite.ts';
 
-/** The program must have no `default` in the role or over its members. */
+/**
+ * Restricts every mention of the role's members, and its own `me`, to the first member. The program
+ * must have no `default` in the role or over its members.
+ */
 export function asOneMember(program: Program, role: string): Program {
   const invariants = program.invariants.map((each) => atAnyReplica(program, role, each));
   return mapClauses({ ...program, invariants }, (clause, owner) => {

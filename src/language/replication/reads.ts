@@ -2,7 +2,7 @@
 
 import { affectedBy, changesState } from '../ir/events.ts';
 import type { Channel, Program, Role } from '../ir/program.ts';
-import { inboundChannels, onceChannels, roleNamed } from '../ir/schema.ts';
+import { inboundChannels, isExternal, onceChannels } from '../ir/schema.ts';
 import { repliesTo } from './once.ts';
 import { canFaultLate } from './undo.ts';
 
@@ -15,7 +15,7 @@ export interface Read {
 /** Returns the requests of clients that change no relation of the role as it was written. */
 export function readsOf(written: Program, role: Role): readonly Read[] {
   return inboundChannels(written, role.name)
-    .filter(({ name, from }) => roleNamed(written, from)?.external && !changesState(role, name))
+    .filter(({ name, from }) => isExternal(written, from) && !changesState(role, name))
     .map((channel) => ({ channel: channel.name, obstacle: obstacleTo(written, role, channel) }));
 }
 

@@ -27,7 +27,7 @@ import { type CommandLayout, commandLayout } from './command.ts';
 import type { Expansion, Module } from './expansion.ts';
 import type { Sessions } from './once.ts';
 import { addDirectLog, type CommandLog, type Log } from './ports.ts';
-import { copyName, namesOf } from './rows.ts';
+import { copyName, namesOf, type Row } from './rows.ts';
 import { rowOf } from './state.ts';
 
 /** The retry interval of clients whose workload names none. A log may lose what is proposed. */
@@ -114,15 +114,14 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
   expansion.aliases.add(replica('deliver'));
   noteCarriers(expansion, layout);
   // A session and its stored replies change together, so a command notes its client only once.
-  const tracked = new Set<string>();
+  const portOf = (port: string, row: Row): string => replica(copyName(port, row));
+  let trackedSessions: Row | undefined;
   for (const row of rows) {
-    const isOfSession = sessions?.stored.includes(row.name) === true && tracked.has(sessions.table);
-    const owner = isOfSession ? { name: sessions.table } : row;
-    const changed = replica(copyName('changed', owner));
+    const owner = sessions?.stored.includes(row.name) ? (trackedSessions ?? row) : row;
+    const changed = portOf('changed', owner);
     if (!trackChanges(expansion, unreplicated, { row, events, changed })) continue;
-    tracked.add(row.name);
-    const savingOf = (each: typeof owner): string => replica(copyName('saving', each));
-    if (isOfSession) expansion.readInstead(role, savingOf(row), savingOf(owner));
+    if (row.name === sessions?.table) trackedSessions = row;
+    if (owner !== row) expansion.readInstead(role, portOf('saving', row), portOf('saving', owner));
   }
 
   const command = variable('x');

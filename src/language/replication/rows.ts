@@ -10,6 +10,7 @@
  */
 
 import { at, defined } from '../../base/assert.ts';
+import { unusedName } from '../../base/unused-name.ts';
 import { plain } from '../ir/build.ts';
 import {
   type Atom,
@@ -194,4 +195,10 @@ function itemsOf(of: Expression, length: number): readonly Expression[] {
 
 export function namesOf(declarations: readonly { readonly name: string }[]): string[] {
   return declarations.map(({ name }) => name);
+}
+
+/** Returns the columns of a message, after one for its receiver, a member of `role`. */
+export function addressedColumns({ columns }: Pick<Row, 'columns'>, role: string): Column[] {
+  const name = unusedName('to', new Set(namesOf(columns)));
+  return [{ name, type: { kind: 'id', role } }, ...columns];
 }

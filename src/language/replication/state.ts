@@ -5,7 +5,7 @@ import { holds, next, now, variables } from '../ir/build.ts';
 import { type Atom, type Clause, type Literal, presentAtoms } from '../ir/clause.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
 import type { Program, Relation, Role } from '../ir/program.ts';
-import { inboundChannels } from '../ir/schema.ts';
+import { loopbackChannels } from '../ir/schema.ts';
 import { plainColumns } from '../ir/type.ts';
 import type { Expansion } from './expansion.ts';
 import { namesOf, type Row } from './rows.ts';
@@ -86,7 +86,7 @@ export function withoutDisk(expansion: Expansion, role: string): void {
 export function settlesAtOnce(program: Program, role: Role): boolean {
   // The replica needs ticks of its own to track delays, which also carry messages to itself.
   const hasDelays = role.clauses.some(({ body }) => body.some(({ kind }) => kind === 'expired'));
-  const hasLoopback = inboundChannels(program, role.name).some(({ from }) => from === role.name);
+  const hasLoopback = loopbackChannels(program, role.name).length > 0;
   if (hasDelays || hasLoopback || role.timers.length > 0) return false;
   const events = eventRelations(program, role);
   const frames = role.clauses.filter((clause) => isFrame(clause, events));

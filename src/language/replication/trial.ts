@@ -24,7 +24,7 @@ import { type Expression, substitute, variable, variablesOf } from '../ir/expres
 import { variablesOfClause } from '../ir/names.ts';
 import { undefinedCase, undefinedCases } from '../ir/partial-operations.ts';
 import { expressionsOf } from '../ir/pattern.ts';
-import type { Program, Role } from '../ir/program.ts';
+import type { Channel, Program, Role } from '../ir/program.ts';
 import { channelNamed, inboundChannels, isEmbedded, visibleIn } from '../ir/schema.ts';
 import type { Expansion } from './expansion.ts';
 import { mapClause } from './rewrite.ts';
@@ -92,11 +92,15 @@ export function gateInputs(
     expansion.readInstead(role, input, admitted);
     gates.push(now(admitted, args, [holds(input, args), lacks(faulty, [])]));
     if (channel?.flags.once !== true) continue;
-    const request = holds(input, [...variables(['c', 'id']), ...wildcardsFor(columns.slice(2))]);
-    gates.push(rejection(error, [request, holds(faulty, [])]));
+    gates.push(rejection(error, [requestOn(channel), holds(faulty, [])]));
   }
   expansion.change(role, ({ clauses }) => ({ clauses: [...clauses, ...trial] }));
   expansion.addClauses(role, gates);
+}
+
+/** Builds the literal that matches any `once` request, and binds its client `c` and its `id`. */
+export function requestOn({ name, columns }: Channel): Literal {
+  return holds(name, [...variables(['c', 'id']), ...wildcardsFor(columns.slice(2))]);
 }
 
 /** Builds the clause that answers the request `id` of the client `c` with the error `fault`. */

@@ -7,7 +7,7 @@
 
 import { at } from '../../base/assert.ts';
 import { reachable } from '../../base/graph.ts';
-import { holds, now, send, variables, wildcardsFor } from '../ir/build.ts';
+import { holds, now, send, variables } from '../ir/build.ts';
 import { type Clause, derivedFrom, readsOf } from '../ir/clause.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
 import type { Program, Role } from '../ir/program.ts';
@@ -16,7 +16,7 @@ import type { Expansion, Module } from './expansion.ts';
 import { type Diverted, divertedMessage, divertMessages } from './messages.ts';
 import { copyName, namesOf, type Row } from './rows.ts';
 import { isCarried, keptBy, relationOf, rowOf, separateCarried } from './state.ts';
-import { faultsOf, partialIn, rejection, withoutFaults } from './trial.ts';
+import { faultsOf, partialIn, rejection, requestOn, withoutFaults } from './trial.ts';
 
 /** Checks whether a tick that the trial does not see can fault, or can be followed by endless more. */
 export function canFaultLate(program: Program, role: Role): boolean {
@@ -70,10 +70,9 @@ export function addUndo(expansion: Expansion, role: string, template: Module, er
   if (first === undefined) return;
 
   const caller = variables(['c', 'id']);
-  const calls = requests.map(({ name, columns }) => {
-    const request = holds(name, [...caller, ...wildcardsFor(columns.slice(2))]);
-    return now(instance(copyName('calls', row)), caller, [request]);
-  });
+  const calls = requests.map((each) =>
+    now(instance(copyName('calls', row)), caller, [requestOn(each)]),
+  );
   const fails = holds(instance(copyName('fails', row)), caller);
   expansion.addClauses(role, [...calls, rejection(error, [fails])]);
 }

@@ -13,8 +13,8 @@ import { channelNamed, onceChannels } from '../ir/schema.ts';
 import { lowerDefaults } from './aggregates.ts';
 import { type BucketOptions, Buckets } from './buckets.ts';
 import type { Expansion, Module } from './expansion.ts';
-import { addressedColumns, divertSends } from './messages.ts';
-import { namesOf } from './rows.ts';
+import { divertSends } from './messages.ts';
+import { addressedColumns, namesOf } from './rows.ts';
 import { delaysAsInputs, timersAsDelays } from './timers.ts';
 
 export function unreplicatedWithState(program: Program): readonly Role[] {

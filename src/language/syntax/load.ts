@@ -104,8 +104,7 @@ export function checkLinked(
   const written =
     main.program && (all === null ? main.program : withAllReplicated(main.program, log));
   const declaredLogs = ast.items.flatMap((item) => (item.kind === 'log' ? [item.name.text] : []));
-  // A file without roles stands for the contract program of its first log.
-  const [alone] = ast.items.some(({ kind }) => kind === 'role') ? [] : declaredLogs;
+  const alone = logStoodFor(linked);
   const found = [
     ...ast.diagnostics,
     ...main.diagnostics.filter(({ code }) => alone === undefined || code !== 'IR0112'),
@@ -137,6 +136,17 @@ export function checkLinked(
   const placed = codePlaces.length === 0 ? written : { ...written, codePlaces };
   const programs = { ...expansionsOf(placed, library, main.spans), written: placed };
   return { ...known, loaded: ok({ ...common, ...programs, writtenSpans: main.spans }) };
+}
+
+/** A file without roles stands for the contract program of its first log. */
+function logStoodFor({ ast: { items } }: Linked): string | undefined {
+  if (items.some(({ kind }) => kind === 'role')) return undefined;
+  return items.find((item) => item.kind === 'log')?.name.text;
+}
+
+/** Checks whether a linked text declares logs and no role. It only parses the text. */
+export function hasOnlyLogs(source: Source): boolean {
+  return logStoodFor(parseWithImports(source, noImports)) !== undefined;
 }
 
 /** Returns the program that checks one of the `declaredLogs` against the contract. */

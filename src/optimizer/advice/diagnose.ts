@@ -13,7 +13,7 @@ import { persistenceOf } from '../../language/analysis/clause-shape.ts';
 import { derivations, interfaceOf, readersOf } from '../../language/analysis/component.ts';
 import { atomsOf, type Clause, readsOf } from '../../language/ir/clause.ts';
 import type { Role } from '../../language/ir/program.ts';
-import { onceChannels, roleNamed } from '../../language/ir/schema.ts';
+import { isExternal, onceChannels, roleNamed } from '../../language/ir/schema.ts';
 import type { LoadProfile } from '../../language/plan/load-profile.ts';
 import type { Checked } from '../../language/syntax/load.ts';
 import type { Leaf } from '../extract/plan-table.ts';
@@ -210,7 +210,7 @@ function flagCauses({ checked, declined }: DiagnosisInput, subject: Subject, { v
 
 function clientCauses({ program, spans }: Checked, { view, load }: Leaf): readonly Cause[] {
   const sent = load.arrivals.filter(({ channel }) =>
-    view.channels.some(({ name, from }) => name === channel && roleNamed(program, from)?.external),
+    view.channels.some(({ name, from }) => name === channel && isExternal(program, from)),
   );
   const channel = sortedBy(sent, ({ messages }) => -messages)[0]?.channel;
   const span = channel === undefined ? undefined : spans.channel(channel);

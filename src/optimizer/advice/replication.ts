@@ -1,8 +1,9 @@
 /** Says how a plan replicates lattice state, or what declaring its reads `stale` would gain. */
 
 import { at } from '../../base/assert.ts';
+import { quotedList } from '../../base/quoted.ts';
 import type { Channel, Program } from '../../language/ir/program.ts';
-import { roleNamed } from '../../language/ir/schema.ts';
+import { isExternal } from '../../language/ir/schema.ts';
 import { isStale, storesOf } from '../../language/ir/stale.ts';
 import { hasLattice } from '../../language/ir/type.ts';
 import { applyReplacements } from '../../language/plan/changes.ts';
@@ -35,7 +36,7 @@ export async function adviseReplication(input: Input): Promise<ReplicationAdvice
   if (notes.length > 0 || reads.length === 0) return only(...notes);
 
   const missing = reads.filter((channel) => !isStale(channel)).map(({ name }) => name);
-  const names = missing.map((name) => `\`${name}\``).join(' and ');
+  const names = quotedList(missing, ' and ');
   const what = missing.length === 0 ? 'replicas' : `declaring ${names} as \`stale\``;
   const futile = `none: ${what} would gain too little with this workload and machine limit`;
   if (missing.length === 0 && routeClients) return only(futile);
@@ -84,7 +85,7 @@ function latticeReads(program: Program): readonly Channel[] {
   if (!relations.some(hasLatticeColumn) && !program.channels.some(isStale)) return [];
   const stores = storesOf(program).filter(({ state, reads, obstacle }) => {
     const isCandidate = state.some(hasLatticeColumn) || reads.some(isStale);
-    const answersOnlyClients = reads.every(({ to }) => roleNamed(program, to)?.external);
+    const answersOnlyClients = reads.every(({ to }) => isExternal(program, to));
     return isCandidate && obstacle === null && answersOnlyClients;
   });
   return stores.flatMap(({ reads }) => reads);

@@ -11,7 +11,7 @@ import { parameterValues, withParameters } from '../../language/ir/constant.ts';
 import type { Design } from '../../language/ir/design.ts';
 import { printProgram } from '../../language/ir/print/program.ts';
 import type { Program } from '../../language/ir/program.ts';
-import { roleNamed } from '../../language/ir/schema.ts';
+import { isExternal, roleNamed } from '../../language/ir/schema.ts';
 import {
   describeChannels,
   describeGroups,
@@ -161,7 +161,7 @@ function redirectsClients(base: Program, plan: Program): boolean {
   const addresses = (program: Program): string =>
     canonicalJson(
       program.channels
-        .filter(({ from }) => roleNamed(program, from)?.external)
+        .filter(({ from }) => isExternal(program, from))
         .map(({ to, route }) => [to, route]),
     );
   return addresses(base) !== addresses(plan);

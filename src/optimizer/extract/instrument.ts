@@ -13,7 +13,7 @@ import { atomOf, type Clause, type HeadArgument, type Literal } from '../../lang
 import { type Expression, int, variable } from '../../language/ir/expression.ts';
 import { keyColumn } from '../../language/ir/partition-key.ts';
 import type { Channel, Program, Relation, Role } from '../../language/ir/program.ts';
-import { roleNamed } from '../../language/ir/schema.ts';
+import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
 import { typeOf } from '../../language/ir/typing.ts';
 import type { Introduced } from '../rewrite/component-view.ts';
 import type { Match } from '../rewrite/rule.ts';
@@ -144,8 +144,7 @@ function observeKey(
   introduced: Introduced,
   client: string,
 ): Observation {
-  const declared =
-    introduced.channels.get(channel) ?? base.channels.find((each) => each.name === channel);
+  const declared = introduced.channels.get(channel) ?? channelNamed(base, channel);
   const received = defined(declared, 'every key belongs to a declared channel');
   const name = observedKey(channel, of);
   const owner = defined(roleNamed(base, role), 'every component belongs to a role');

@@ -211,10 +211,7 @@ async function findKeys(
   const search = { ...options, rules: finders, routeClients: true, rate: () => 1 };
   const { applications, declined } = await saturate(asSequential(written), search);
   const isReplicated = (name: string): boolean =>
-    defined(
-      written.roles.find((role) => role.name === name),
-      'a role',
-    ).log !== undefined;
+    defined(roleNamed(written, name), 'a role').log !== undefined;
   const keysOf = (role: string): readonly Keys[] =>
     [...applications.values()].flatMap(({ match: { site, proposal } }) =>
       site.component.role === role && proposal.kind === 'partition' ? [proposal.policy] : [],

@@ -18,7 +18,7 @@ import { columnFunction, derivedBy, messageSorts, type Source } from './clause.t
 import { all, allIntegers, type Fact, type FactSet, hasSorts, some, someInteger } from './logic.ts';
 import type { Proof, Statement } from './proof.ts';
 import { isRead } from './reads.ts';
-import { arbitraryTick, clausesOf, relationNamed, type Tick, union } from './tick.ts';
+import { arbitraryTick, clausesOf, evaluateOn, relationNamed, type Tick, union } from './tick.ts';
 
 const { and, equal, implies, not, or } = smt;
 
@@ -66,20 +66,12 @@ function preserved(tick: Tick, invariant: Invariant) {
   return [...invariant].map(([relation, holds]) => {
     const derived = [...tick.derivations('next', relation), ...tick.derivations('now', relation)];
     const initial = tick.role.initial.filter((fact) => fact.relation === relation);
-    const starts = initial.map(({ args }) => holds(evaluate(tick, relation, args, [])));
+    const starts = initial.map(({ args }) => holds(evaluateOn(tick, relation, args, [])));
     return {
       title: `every fact of \`${relation}\` keeps its invariant`,
       goal: and([...starts, everyFact(tick, relation, () => union(derived), holds)]),
     };
   });
-}
-
-/** Evaluates expressions whose variables `v0`, `v1`, .. have the columns of a fact of `relation`. */
-function evaluate(tick: Tick, relation: string, values: readonly Expression[], fact: Fact): Fact {
-  const sorts = tick.sorts(relation);
-  const names = sorts.map((_, index) => `v${index}`);
-  const filled = sorts.map((sort, index) => fact[index] ?? smt.variable(`unused ${index}`, sort));
-  return columnFunction(tick, relation, names, values).of(filled);
 }
 
 const column = (index: number): Expression => variable(`v${index}`);
@@ -157,7 +149,7 @@ function claimPacking(proof: Proof, tick: Tick, service: ServiceParts): void {
     all([commandSort], (x) => implies(has(batch, at(x, 0)), received([queue, ...x])));
   const zero = smt.integer(0);
   const pack = (x: Term): Term =>
-    at(evaluate(tick, command, [call('pack', column(1))], [zero, x]), 0);
+    at(evaluateOn(tick, command, [call('pack', column(1))], [zero, x]), 0);
   const concat = (a: Term, b: Term): Term => uninterpreted('concat', [a, b], packedSort);
   const laws = [
     all([commandSort, commandSort], (pair) =>
@@ -189,7 +181,7 @@ function claimPacking(proof: Proof, tick: Tick, service: ServiceParts): void {
   const isAddressed = (fact: Fact): Formula => {
     const { groupOf, holdsReads } = queuesOf(service);
     const batch = [at(fact, 1), at(fact, 4)];
-    const [size] = evaluate(tick, open, [call('size', call('unpack', column(1)))], batch);
+    const [size] = evaluateOn(tick, open, [call('size', call('unpack', column(1)))], batch);
     const reads = smt.ite(holdsReads(at(fact, 1)), defined(size, 'it was evaluated'), zero);
     return and([equal(at(fact, 0), groupOf(at(fact, 1))), equal(at(fact, 5), reads)]);
   };
@@ -222,7 +214,7 @@ function claimPacking(proof: Proof, tick: Tick, service: ServiceParts): void {
 /** Returns the fields `commands` and `reads` of the `Batch` in a column. */
 function contentsOf(tick: Tick, relation: string, fact: Fact, index: number): Fact {
   const field = (at: number): Expression => ({ kind: 'component', of: column(index), index: at });
-  return evaluate(tick, relation, [field(4), field(5)], fact);
+  return evaluateOn(tick, relation, [field(4), field(5)], fact);
 }
 
 /** The entry role passes the packed commands and their number of reads on unchanged. */
@@ -253,9 +245,9 @@ function claimUnpacking(proof: Proof, tick: Tick, { name }: ServiceParts): void 
   const readsAt = (slot: Term): Term => uninterpreted('reads at', [slot], intSort);
   const first = (slot: Term): Term => uninterpreted('first position', [slot], intSort);
   const listAt = (slot: Term): Term =>
-    at(evaluate(tick, batch, [call('unpack', column(1))], [slot, packedAt(slot)]), 0);
+    at(evaluateOn(tick, batch, [call('unpack', column(1))], [slot, packedAt(slot)]), 0);
   const ofList = (value: Expression, index: Term, slot: Term): Term =>
-    at(evaluate(tick, unpacked, [value], [index, listAt(slot)]), 0);
+    at(evaluateOn(tick, unpacked, [value], [index, listAt(slot)]), 0);
   const sizeAt = (slot: Term): Term => ofList(call('size', column(1)), slot, slot);
   const element = call(
     'single',

@@ -24,7 +24,7 @@ import type { Solver } from '../smt/solver.ts';
 import { claimBatching } from './batching.ts';
 import { Proof, type StepCertificate, withoutChecks } from './proof.ts';
 import { claimReadsKeepState } from './reads.ts';
-import { certifyFusion, certifyStep } from './step.ts';
+import { certifyFusion, certifyGroups } from './step.ts';
 import type { Witness } from './witness.ts';
 
 /** Decides whether `after` implements the original by the design. */
@@ -79,7 +79,7 @@ function findDifference(designed: Designed, after: Program, unfused: Program): s
 }
 
 /** Certifies that partitions of the sequential role refine it, if its inputs are routed by the keys. */
-export async function certifyKeys(
+export function certifyKeys(
   written: Program,
   role: string,
   keys: Keys,
@@ -94,11 +94,8 @@ export async function certifyKeys(
   });
   const after = changeRole({ ...before, channels }, role, (old) => ({ ...old, parts: int(2) }));
   const argument = { kind: 'partition', keys } as const;
-  const witness: Witness = { subject: role, roles: {}, argument, routeClients: true };
-  const found = await certifyStep(before, after, witness, solver, signal);
-  // The batchers route the requests, and that is proved.
-  const assumptions = found.assumptions.filter((each) => !each.startsWith('clients route'));
-  return { ...found, assumptions };
+  const witness: Witness = { subject: role, roles: {}, argument };
+  return certifyGroups({ before, after, witness }, solver, signal);
 }
 
 function combined(results: readonly StepCertificate[]): StepCertificate {

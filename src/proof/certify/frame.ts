@@ -140,10 +140,9 @@ function checkRejection({ before, after }: Step): void {
       const ports = partitionsOf(program, role.name) === 1 ? rejectionPortsOf(role) : null;
       if (ports === null) return [];
       const merges = (name: string) => hasLattice(relationNamed(role, name)?.columns ?? []);
-      const clauses = [...new Set(ports.clauses.map(({ head }) => head.relation))]
-        .filter(merges)
-        .sort();
-      return canonicalJson({ ...ports, state: [...ports.state].sort(), clauses });
+      const { state, clauses, ...names } = ports;
+      const lattices = [...new Set(clauses.map(({ head }) => head.relation))].filter(merges).sort();
+      return canonicalJson({ ...names, state: [...state].sort(), lattices });
     });
     return replicas.sort().join();
   };
@@ -238,7 +237,7 @@ function checkChannel(step: Step, name: string, accounted: Accounted): void {
   const isSameRoute = routeOf(before, old) === routeOf(after, kept);
   demand(isSameRoute || accounted.partitioned === kept.to, `the route of \`${name}\` changed`);
   if (roleNamed(before, old.from)?.external !== true) return;
-  if (isSameRoute && kept.to === old.to) return;
+  if (step.isOfDesign || (isSameRoute && kept.to === old.to)) return;
   // The arguments hold for any sender that follows the plan's text, which a client need not do.
   demand(step.witness.routeClients, `clients send \`${name}\` and cannot be redirected`);
   // A later step may rename the receiver, so the assumption does not name it.

@@ -6,9 +6,9 @@
 
 import { match } from 'ts-pattern';
 import { at, defined } from '../../base/assert.ts';
-import { reachable } from '../../base/graph.ts';
+import { quotedList } from '../../base/quoted.ts';
 import { volatile } from '../../language/ir/build.ts';
-import { callsIn, WILDCARD } from '../../language/ir/expression.ts';
+import { calledFunctions } from '../../language/ir/schema.ts';
 import { type Lattice, printType, type Type } from '../../language/ir/type.ts';
 import { coerce, less, sortOf } from '../prove/encode/sorts.ts';
 import { and, equal, equalAll, implies, ite, not, or, variable } from '../smt/build.ts';
@@ -57,12 +57,13 @@ export function claimLatticeLaws(proof: Proof, scope: Scope, types: readonly Typ
 function encodeDeclared(proof: Proof, { program, role }: Scope, name: string): Encoded | null {
   const declaration = program.lattices.find((each) => each.name === name);
   const { element, parameters, merge } = defined(declaration, 'the lattice is declared');
-  const bodyOf = (called: string) => program.functions.find((each) => each.name === called)?.body;
-  const called = reachable(callsIn(merge), (each) => callsIn(bodyOf(each) ?? WILDCARD));
-  const external = [...called].filter((each) => bodyOf(each) === null).map((each) => `\`${each}\``);
+  const called = calledFunctions(program, [merge]);
+  const isExternal = (each: string): boolean =>
+    program.functions.some(({ name, body }) => name === each && body === null);
+  const external = [...called].filter(isExternal);
   if (external.length > 0) {
     proof.assume(
-      `\`${name}\` is commutative, associative and idempotent with the implementation of ${external.join(', ')}`,
+      `\`${name}\` is commutative, associative and idempotent with the implementation of ${quotedList(external)}`,
     );
     return null;
   }

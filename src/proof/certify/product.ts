@@ -82,8 +82,8 @@ export function partition(step: Step, keys: Keys): Accounted {
   const inputs = inboundChannels(step.after, image.name).map(({ name }) => name);
   const found = keysOf(step, image, keys, inputs);
   const process: Process = { role: image, share: (name) => shareBy(found.get(name)) };
-  product(step, role, [process]);
-  if (role.sequential) losesNoFault(relatedTicks(step, role, [process]));
+  const related = product(step, role, [process]);
+  if (role.sequential) losesNoFault(related);
   return { roles: [role.name], channels: [], partitioned: image.name };
 }
 
@@ -318,7 +318,7 @@ function expires({ clauses }: Role, name: string): boolean {
 }
 
 /** Shows that the processes together have the ticks of the original. */
-export function product(step: Step, role: Role, processes: readonly Process[]): void {
+export function product(step: Step, role: Role, processes: readonly Process[]): RelatedTicks {
   const related = relatedTicks(step, role, processes);
   sameState(related, processes);
   for (const name of sentBy([role, ...processes.map((process) => process.role)])) {
@@ -333,6 +333,7 @@ export function product(step: Step, role: Role, processes: readonly Process[]): 
     if (hidesRepeats(step.before, channel) || storesRepeats(step, channel)) continue;
     oneSender(step, role, processes, name);
   }
+  return related;
 }
 
 /**

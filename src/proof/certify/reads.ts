@@ -6,16 +6,16 @@
 import { defined } from '../../base/assert.ts';
 import { reachable } from '../../base/graph.ts';
 import { derivedFrom, namesReadBy } from '../../language/ir/clause.ts';
-import type { Program } from '../../language/ir/program.ts';
+import type { Program, Role } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
 import type { ServiceParts } from '../../language/replication/design.ts';
 import { and, equal, falsity, integer, or } from '../smt/build.ts';
 import type { Formula } from '../smt/formula.ts';
-import { columnFunction, type Source } from './clause.ts';
+import type { Source } from './clause.ts';
 import { derivationsOf, sameFacts } from './compare.ts';
 import { arbitrary, type Fact, type FactSet } from './logic.ts';
 import type { Proof } from './proof.ts';
-import { clausesOf, Tick } from './tick.ts';
+import { clausesOf, evaluateOn, Tick } from './tick.ts';
 
 /** States that the command in a column of a fact of `relation` is one of the reads. */
 export function isRead(
@@ -23,11 +23,8 @@ export function isRead(
   { reads }: Pick<ServiceParts, 'reads'>,
   { relation, fact, column }: { relation: string; fact: Fact; column: number },
 ): Formula {
-  const names = fact.map((_, index) => `v${index}`);
   const of = { kind: 'variable', name: `v${column}` } as const;
-  const [tag] = columnFunction(tick, relation, names, [{ kind: 'component', of, index: 0 }]).of(
-    fact,
-  );
+  const [tag] = evaluateOn(tick, relation, [{ kind: 'component', of, index: 0 }], fact);
   return or(reads.map((read) => equal(defined(tag, 'a command has a tag'), integer(read.tag))));
 }
 
@@ -70,13 +67,19 @@ export function claimReadsKeepState(proof: Proof, program: Program, parts: Servi
         share: null,
       },
     );
-  const kept = parts.state.flatMap((name) => clausesOf(role, 'next', name)).flatMap(namesReadBy);
-  const upstream = reachable([...parts.state, ...kept], (name) =>
+  for (const name of parts.state) claimSame('next', name);
+  for (const name of inputsOfState(role, parts.state, execute)) {
+    if (!ofCommands.has(name)) continue;
+    // Both ticks read one arbitrary set for such a relation, which needs a proof of its own.
+    const isShared = name !== execute && !idle.isView(name) && !mayDiffer(name);
+    if (isShared || parts.state.includes(name)) claimSame('now', name);
+  }
+}
+
+/** Returns the state, and all that it is derived from within a tick, back to the port `execute`. */
+function inputsOfState(role: Role, state: readonly string[], execute: string): ReadonlySet<string> {
+  const kept = state.flatMap((name) => clausesOf(role, 'next', name)).flatMap(namesReadBy);
+  return reachable([...state, ...kept], (name) =>
     name === execute ? [] : clausesOf(role, 'now', name).flatMap(namesReadBy),
   );
-  for (const name of parts.state) claimSame('next', name);
-  for (const name of upstream) {
-    const isShared = name !== execute && !idle.isView(name) && !mayDiffer(name);
-    if (ofCommands.has(name) && (isShared || parts.state.includes(name))) claimSame('now', name);
-  }
 }

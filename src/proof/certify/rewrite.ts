@@ -11,6 +11,11 @@ export interface Step {
   readonly before: Program;
   readonly after: Program;
   readonly witness: Witness;
+  /**
+   * True for a step inside a design. A design decides which role clients address, and its batchers
+   * route their requests, so the step assumes nothing of clients.
+   */
+  readonly isOfDesign?: true;
   readonly proof: Proof;
   /** Returns what the witness says about a tick of the original (`inferred.ts`). */
   readonly inferred: (tick: Tick) => readonly Premise[];

@@ -62,28 +62,34 @@ export async function certifyFusion(
     subject: null,
     roles: { [part]: [host] },
     argument: { kind: 'fusion' },
-    routeClients: true,
   };
   const ofTwoMembers = (step: Step): Accounted => fusion(step, host, part);
-  const found = await certify({ before, after, witness }, ofTwoMembers, solver, signal);
-  // The design decides which role clients address, so they have no earlier address to give up.
-  const assumptions = found.assumptions.filter((each) => !each.startsWith('clients send'));
-  return { ...found, assumptions };
+  return certify({ before, after, witness, isOfDesign: true }, ofTwoMembers, solver, signal);
+}
+
+/** Like `certifyStep`, for the partitioning of a sequential role into the groups of a design. */
+export function certifyGroups(
+  step: Pick<Step, 'before' | 'after' | 'witness'>,
+  solver: Solver,
+  signal?: AbortSignal,
+): Promise<StepCertificate> {
+  return certify({ ...step, isOfDesign: true }, argue, solver, signal);
 }
 
 async function certify(
-  { before, after, witness }: Pick<Step, 'before' | 'after' | 'witness'>,
+  claimed: Omit<Step, 'proof' | 'inferred'>,
   account: (step: Step) => Accounted,
   solver: Solver,
   signal?: AbortSignal,
 ): Promise<StepCertificate> {
+  const { before, after, witness } = claimed;
   const proof = new Proof();
   const original = withMemberIds(before);
   const plan = withMemberIds(withInheritedDependencies(before, after));
   try {
     const premises = witness.inferred && new InferredPremises(original, witness.inferred);
     const inferred: Step['inferred'] = (tick) => premises?.about(tick) ?? [];
-    const step: Step = { before: original, after: plan, witness, proof, inferred };
+    const step: Step = { ...claimed, before: original, after: plan, proof, inferred };
     checkFrame(step, account(step));
     return await proof.discharge(witness.argument.kind, solver, signal);
   } catch (error) {

@@ -9,6 +9,7 @@ import { reachable } from '../../base/graph.ts';
 import { memoized } from '../../base/memoized.ts';
 import { type Clause, type ClauseKind, namesReadBy } from '../../language/ir/clause.ts';
 import { eventRelations, isEventClause } from '../../language/ir/events.ts';
+import type { Expression } from '../../language/ir/expression.ts';
 import type { Dependency, Program, Relation, Role } from '../../language/ir/program.ts';
 import { baseRole, visibleIn } from '../../language/ir/schema.ts';
 import { membersOf } from '../../language/ir/size.ts';
@@ -20,12 +21,21 @@ import { namedSort, type Sort } from '../smt/sort.ts';
 import {
   type Aggregation,
   aggregationOf,
+  columnFunction,
   derivedBy,
   faultOf,
   isAggregating,
   type Source,
 } from './clause.ts';
-import { all, arbitrary, type FactSet, MEMBERS, SEVERAL_MEMBERS, sortsOf } from './logic.ts';
+import {
+  all,
+  arbitrary,
+  type Fact,
+  type FactSet,
+  MEMBERS,
+  SEVERAL_MEMBERS,
+  sortsOf,
+} from './logic.ts';
 import { covered, type Premise } from './proof.ts';
 
 /** What one clause contributes to a tick. */
@@ -307,4 +317,17 @@ export function keepsAll(clause: Clause): boolean {
   );
   const readsItself = namesReadBy(clause).includes(relation);
   return clause.kind === 'next' && readsItself && patternOf(clause)?.join() === copied.join();
+}
+
+/** Evaluates expressions whose variables `v0`, `v1`, .. have the columns of a fact of `relation`. */
+export function evaluateOn(
+  tick: Tick,
+  relation: string,
+  values: readonly Expression[],
+  fact: Fact,
+): Fact {
+  const sorts = tick.sorts(relation);
+  const names = sorts.map((_, index) => `v${index}`);
+  const filled = sorts.map((sort, index) => fact[index] ?? variable(`unused ${index}`, sort));
+  return columnFunction(tick, relation, names, values).of(filled);
 }

@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Design } from '../../language/ir/design.ts';
+import { serviceDesignSchema } from '../../language/ir/design-schema.ts';
 import type { Expression } from '../../language/ir/expression.ts';
 import type { Keys } from '../../language/ir/partition-key.ts';
 
@@ -142,18 +143,7 @@ const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
     state: list(names('of', 'delta', 'dirty', 'due', 'gossip')),
   }),
   z.object({ kind: z.literal('partition'), keys }),
-  z.object({
-    kind: z.literal('design'),
-    design: byName(
-      z.object({
-        isBatched: z.boolean(),
-        keys: keys.nullable(),
-        reads: z.array(z.string()).exactOptional(),
-        embedsBatchers: z.literal(true).exactOptional(),
-        isFused: z.literal(true).exactOptional(),
-      }),
-    ),
-  }),
+  z.object({ kind: z.literal('design'), design: byName(serviceDesignSchema(keys)) }),
   z.object({
     kind: z.literal('protocol'),
     keys,

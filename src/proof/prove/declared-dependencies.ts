@@ -16,7 +16,7 @@ import { now } from '../../language/ir/build.ts';
 import type { Clause } from '../../language/ir/clause.ts';
 import { dependencyText } from '../../language/ir/print/program.ts';
 import type { Dependency, Program, Relation, Role } from '../../language/ir/program.ts';
-import { inboundChannels, roleNamed } from '../../language/ir/schema.ts';
+import { inboundChannels, isExternal } from '../../language/ir/schema.ts';
 import type { Column } from '../../language/ir/type.ts';
 import { variable } from '../smt/build.ts';
 import type { Obligation } from '../smt/obligation.ts';
@@ -113,7 +113,6 @@ export async function checkDeclaredDependencies(
 }
 
 function declarationsOf(program: Program): readonly Declared[] {
-  const isExternal = (name: string): boolean => roleNamed(program, name)?.external === true;
   const declaredOn = (
     role: Role,
     { name, columns, dependencies }: Pick<Relation, 'name' | 'columns' | 'dependencies'>,
@@ -124,7 +123,7 @@ function declarationsOf(program: Program): readonly Declared[] {
     ...role.relations.flatMap((relation) => declaredOn(role, relation, 'clauses')),
     ...role.statics.flatMap((table) => declaredOn(role, table, 'outside')),
     ...inboundChannels(program, role.name).flatMap((channel) =>
-      declaredOn(role, channel, isExternal(channel.from) ? 'outside' : 'clauses'),
+      declaredOn(role, channel, isExternal(program, channel.from) ? 'outside' : 'clauses'),
     ),
   ]);
 }

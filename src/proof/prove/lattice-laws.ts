@@ -7,9 +7,11 @@
  * If a merge calls an external function, its laws cannot be proved and are reported as assumptions.
  */
 
+import { quotedList } from '../../base/quoted.ts';
 import { now, volatile } from '../../language/ir/build.ts';
-import { callsIn, type Expression, variable } from '../../language/ir/expression.ts';
+import { variable } from '../../language/ir/expression.ts';
 import type { LatticeDeclaration, Program } from '../../language/ir/program.ts';
+import { calledFunctions } from '../../language/ir/schema.ts';
 import type { Lattice, Type } from '../../language/ir/type.ts';
 import * as smt from '../smt/build.ts';
 import type { Term, Variable } from '../smt/formula.ts';
@@ -81,27 +83,6 @@ function mergeTerm(program: Program, { element, parameters, merge }: LatticeDecl
   return term ?? smt.truth;
 }
 
-/** Returns the external functions that the merge calls, directly or indirectly. */
-export function externalFunctions(
-  program: Program,
-  { merge }: LatticeDeclaration,
-): readonly string[] {
-  const found = new Set<string>();
-  const seen = new Set<string>();
-  const collect = (expression: Expression): void => {
-    for (const name of callsIn(expression)) {
-      if (seen.has(name)) continue;
-      seen.add(name);
-      const declared = program.functions.find((each) => each.name === name);
-      if (declared === undefined) continue;
-      if (declared.body === null) found.add(name);
-      else collect(declared.body);
-    }
-  };
-  collect(merge);
-  return [...found];
-}
-
 /**
  * Returns the obligations and the assumptions for all declared lattices in the given column types.
  */
@@ -120,7 +101,7 @@ export function lawsNeeded(
 }
 
 function assumption({ name }: LatticeDeclaration, external: readonly string[]): string {
-  const functions = external.map((each) => `\`${each}\``).join(', ');
+  const functions = quotedList(external);
   return `\`${name}\` is commutative, associative and idempotent with the implementation of ${functions}`;
 }
 
@@ -142,4 +123,14 @@ function declaredLatticesIn(lattice: Lattice): readonly string[] {
     default:
       return [];
   }
+}
+
+/** Returns the external functions that the merge calls, directly or indirectly. */
+export function externalFunctions(
+  program: Program,
+  { merge }: LatticeDeclaration,
+): readonly string[] {
+  return [...calledFunctions(program, [merge])].filter((called) =>
+    program.functions.some(({ name, body }) => name === called && body === null),
+  );
 }

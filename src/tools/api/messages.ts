@@ -1,6 +1,7 @@
 /** Diagnostics that the library and the command line share. The rest of CF00xx is in `src/tools/cli`. */
 
 import { defineMessages, type Messages } from '../../base/diagnostic.ts';
+import { quotedList } from '../../base/quoted.ts';
 
 type ApiMessages = {
   readonly CF0008: { readonly file: string; readonly problem: string };
@@ -29,7 +30,7 @@ export const apiMessages: Messages<ApiMessages> = defineMessages<ApiMessages>()(
   CF0017: {
     title: 'extern functions without an implementation',
     render: ({ names, stubs }) => ({
-      message: `no implementation was given for extern ${names.map((name) => `\`${name}\``).join(', ')}`,
+      message: `no implementation was given for extern ${quotedList(names)}`,
       help: ['pass a module with `--functions FILE.mjs` that exports:', ...stubs],
     }),
   },

@@ -4,6 +4,7 @@ import { sortedBy } from '../../base/order.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Program } from '../../language/ir/program.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
+import { maximizesThroughput } from '../../language/plan/wording.ts';
 import { leastRelaxations } from '../../optimizer/extract/requirements.ts';
 import { type Optimized, optimize } from '../../optimizer/optimize.ts';
 import { missingFunctions } from '../api/external-functions.ts';
@@ -48,8 +49,7 @@ function better(first: JobResult, second: JobResult): JobResult {
   const met = [first, second].filter(({ optimized }) => optimized.reached);
   const [best] = sortedBy(met, ({ document: { cost, plan } }) => {
     if (cost.objective === 'latency') return plan.predicted.latencyMs ?? Infinity;
-    const maximizes = cost.objective === 'throughput' && cost.target === undefined;
-    return maximizes ? -plan.predicted.throughput : plan.machines;
+    return maximizesThroughput(cost) ? -plan.predicted.throughput : plan.machines;
   });
   if (best !== undefined) return best;
   const all = [first, second].flatMap(({ document }) => document.requirements?.relax ?? []);

@@ -14,7 +14,7 @@ import {
 import { eventRelations } from '../../ir/events.ts';
 import { type Expression, WILDCARD } from '../../ir/expression.ts';
 import type { Channel, Program, Role } from '../../ir/program.ts';
-import { roleNamed, type Visible, visibleIn } from '../../ir/schema.ts';
+import { channelNamed, isExternal, type Visible, visibleIn } from '../../ir/schema.ts';
 import { type Column, plainColumns } from '../../ir/type.ts';
 import { persistenceOf } from '../clause-shape.ts';
 import { closure, equationsOf, inferDependencies } from '../dependencies/inference.ts';
@@ -107,7 +107,7 @@ export class Dataflow {
 
   #add(role: Role, { kind, name, columns }: Visible, isEvent: boolean): Stream {
     const { program } = this;
-    const channel = kind === 'channel' ? program.channels.find((c) => c.name === name) : undefined;
+    const channel = kind === 'channel' ? channelNamed(program, name) : undefined;
     const keeping = role.clauses.filter((each) => persistenceOf(each)?.relation === name);
     const isPersisted = keeping.some(isPersist);
     const key = plainColumns(columns);
@@ -123,7 +123,7 @@ export class Dataflow {
       isEvent,
       isPersisted,
       channel: channel ?? null,
-      isInput: channel !== undefined && roleNamed(program, channel.from)?.external === true,
+      isInput: channel !== undefined && isExternal(program, channel.from),
       retainers: isPersisted ? [] : keeping,
       initial: role.initial.filter(({ relation }) => relation === name).map(({ args }) => args),
       producers: [],

@@ -17,7 +17,7 @@ import { atom, binary, call } from '../../ir/build.ts';
 import { type Atom, type Clause, defaultAtoms, type Literal, widthOf } from '../../ir/clause.ts';
 import { type Expression, int, variablesOf, WILDCARD } from '../../ir/expression.ts';
 import type { Program, Role } from '../../ir/program.ts';
-import { isStatic, roleNamed } from '../../ir/schema.ts';
+import { isExternal, isStatic, roleNamed } from '../../ir/schema.ts';
 import { membersOf } from '../../ir/size.ts';
 import { variableTypes } from '../../ir/typing.ts';
 import { isAggregating } from '../clause-shape.ts';
@@ -376,7 +376,7 @@ export class Seals {
     const value = this.#countedValue(producer, fact, counted);
     const collections = collectionDomains(value);
     if (type?.kind === 'int') return [...rangeDomains(program, value), ...collections];
-    if (type?.kind !== 'id' || roleNamed(program, type.role)?.external) return collections;
+    if (type?.kind !== 'id' || isExternal(program, type.role)) return collections;
     return [...collections, this.#memberDomain(type.role)];
   }
 

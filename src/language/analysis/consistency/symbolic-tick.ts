@@ -16,7 +16,7 @@ import { type Expression, int, variable, variablesOf } from '../../ir/expression
 import { conjuncts, isConstant } from '../../ir/predicate.ts';
 import { printAtom } from '../../ir/print/clause.ts';
 import type { Role } from '../../ir/program.ts';
-import { roleNamed } from '../../ir/schema.ts';
+import { isExternal } from '../../ir/schema.ts';
 import { membersOf } from '../../ir/size.ts';
 import { persistenceOf } from '../clause-shape.ts';
 import { type Dataflow, headColumns, isLatticeColumn, type Stream } from './dataflow.ts';
@@ -62,7 +62,7 @@ export function memberTerms(
   role: string,
   membership: Membership,
 ): readonly Expression[] {
-  const members = roleNamed(flow.program, role)?.external ? 1 : membersOf(flow.program, role);
+  const members = isExternal(flow.program, role) ? 1 : membersOf(flow.program, role);
   const length = membership === 'generic' ? Math.min(3, members) : members;
   return Array.from({ length }, (_, index) => call('#member', int(index)));
 }

@@ -22,6 +22,7 @@ import { memoized } from '../../../base/memoized.ts';
 import { sortedStrings } from '../../../base/order.ts';
 import type { Clause } from '../../ir/clause.ts';
 import type { Channel, Dependency, Program, Role } from '../../ir/program.ts';
+import { isExternal } from '../../ir/schema.ts';
 import { type Column, plainColumns } from '../../ir/type.ts';
 import { type Component, componentOfRole, namesOf } from '../component.ts';
 import { type ClauseTerms, clauseTerms, equationKey } from './clause-terms.ts';
@@ -340,10 +341,8 @@ function assumedEquations(
   trust: Trust,
 ): ReadonlyMap<string, readonly Equation[]> {
   const found = new Map<string, readonly Equation[]>();
-  const isExternal = (name: string): boolean =>
-    program.roles.some((role) => role.name === name && role.external);
   for (const channel of connected.channels) {
-    const trusted = trust === 'declared' || isExternal(channel.from);
+    const trusted = trust === 'declared' || isExternal(program, channel.from);
     const key = channelKey(channel.name);
     found.set(key, trusted ? keyEquations(channel, 'ever') : []);
   }

@@ -10,6 +10,7 @@
 import { groupBy } from '../../../base/collections.ts';
 import { stronglyConnected } from '../../../base/graph.ts';
 import { memoized } from '../../../base/memoized.ts';
+import { quotedList } from '../../../base/quoted.ts';
 import {
   type AggregateName,
   type Atom,
@@ -261,7 +262,7 @@ function literalReasons(
   const direction = directionOf(component.program, literal.expression, variables);
   if (direction === 'fixed' || direction === 'up') return [];
   const moving = variablesOf(literal.expression).filter((name) => variables.has(name));
-  const list = moving.map((name) => `\`${name}\``).join(', ');
+  const list = quotedList(moving);
   if (isEquality(literal.expression)) {
     const text = `it compares ${list}, which more facts change, for equality`;
     return [reason('equality-with-aggregate', clause.id, bindingRelations(clause, moving), text)];

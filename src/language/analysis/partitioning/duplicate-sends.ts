@@ -12,6 +12,7 @@ import { groupBy } from '../../../base/collections.ts';
 import type { Clause } from '../../ir/clause.ts';
 import type { Keys } from '../../ir/partition-key.ts';
 import type { Channel } from '../../ir/program.ts';
+import { channelNamed, roleNamed } from '../../ir/schema.ts';
 import { type Component, readsOf } from '../component.ts';
 import { duplicateInsensitive } from '../delivery.ts';
 import { keyTerm } from '../dependencies/clause-terms.ts';
@@ -66,9 +67,9 @@ function toleratesDuplicates(
   name: string,
   absorbed: (channel: Channel) => Finding,
 ): Finding {
-  const channel = component.program.channels.find((each) => each.name === name);
+  const channel = channelNamed(component.program, name);
   if (channel === undefined) return finding([reason('repeats', null, [name], 'unknown')]);
-  const receiver = component.program.roles.find((role) => role.name === channel.to);
+  const receiver = roleNamed(component.program, channel.to);
   if (channel.flags.duplicating && receiver?.external !== true) return HOLDS;
   return absorbed(channel);
 }

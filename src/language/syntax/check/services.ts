@@ -5,7 +5,7 @@ import { constantIn } from '../../ir/constant.ts';
 import { callsIn, type Expression, subexpressions } from '../../ir/expression.ts';
 import { expressionsOf } from '../../ir/pattern.ts';
 import type { Channel, Program, Role } from '../../ir/program.ts';
-import { baseRole, onceChannels, roleNamed } from '../../ir/schema.ts';
+import { baseRole, isExternal, onceChannels, roleNamed } from '../../ir/schema.ts';
 import { sessionChannelNames } from '../../ir/sessions.ts';
 import { repliesTo } from '../../replication/once.ts';
 import type { Log } from '../../replication/ports.ts';
@@ -121,7 +121,7 @@ function checkOnce(
 ): readonly Diagnostic[] {
   const { name, from, to, columns } = channel;
   const span = scope.channels.get(name)?.flags.find((flag) => flag.name === 'once')?.span;
-  const isFromClient = roleNamed(program, from)?.external === true;
+  const isFromClient = isExternal(program, from);
   const [client, id] = columns.map(({ type }) => type);
   const hasIds = client?.kind === 'id' && client.role === from && id?.kind === 'int';
   const issued = program.workload?.commands.filter(({ send }) => send.relation === name) ?? [];

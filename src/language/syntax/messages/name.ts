@@ -1,6 +1,7 @@
 /** Errors about names and variables (IR02xx). */
 
 import type { MessageTable } from '../../../base/diagnostic.ts';
+import { quotedList } from '../../../base/quoted.ts';
 import type { Span } from '../../../base/source.ts';
 import { didYouMean } from '../../../base/suggest.ts';
 
@@ -147,7 +148,7 @@ export const nameMessages: MessageTable<NameTable> = {
       help:
         didYouMean(name, columns).length > 0
           ? didYouMean(name, columns)
-          : [`the columns are ${columns.map((column) => `\`${column}\``).join(', ')}`],
+          : [`the columns are ${quotedList(columns)}`],
     }),
   },
   IR0209: {
@@ -178,7 +179,7 @@ export const nameMessages: MessageTable<NameTable> = {
       const message = `the program has no parameter \`${name}\``;
       if (nearest !== null) return { message, help: [`did you mean \`${nearest}\`?`] };
       if (known.length === 0) return { message, help: ['it has no parameters'] };
-      const names = known.map((each) => `\`${each}\``).join(', ');
+      const names = quotedList(known);
       return { message, help: [`its parameters are ${names}`] };
     },
   },
@@ -230,18 +231,14 @@ export const nameMessages: MessageTable<NameTable> = {
     title: 'unknown field or variant',
     render: ({ name, type, kind, known }) => ({
       message: `\`${type}\` has no ${kind} \`${name}\``,
-      help: [...didYouMean(name, known), `its ${kind}s are ${quoted(known, ', ')}`],
+      help: [...didYouMean(name, known), `its ${kind}s are ${quotedList(known, ', ')}`],
     }),
   },
   IR0220: {
     title: 'ambiguous variant or record',
     render: ({ name, choices }) => ({
       message: `\`${name}\` fits several types`,
-      help: [`write ${quoted(choices, ' or ')}`],
+      help: [`write ${quotedList(choices, ' or ')}`],
     }),
   },
 };
-
-function quoted(names: readonly string[], separator: string): string {
-  return names.map((name) => `\`${name}\``).join(separator);
-}

@@ -1,5 +1,6 @@
 /** Parses invariants, eventual properties, lemmas, the history and the workload. */
 
+import { quotedList } from '../../../base/quoted.ts';
 import { nearestName } from '../../../base/suggest.ts';
 import type { Counted } from '../../ir/program.ts';
 import type {
@@ -118,7 +119,7 @@ function parseEntry(c: Cursor): WorkloadEntry | null {
   if (word === 'zipf') return c.unexpected('a workload entry', 'write `keys 100 zipf 0.99`');
   if (c.kind() !== 'name') return c.unexpected('a workload entry');
   const nearest = nearestName(word, entryWords) ?? null;
-  const known = entryWords.map((entry) => `\`${entry}\``).join(', ');
+  const known = quotedList(entryWords);
   return c.report(syntaxMessages.report('IR0116', c.currentSpan(), { word, nearest, known }));
 }
 

@@ -23,6 +23,7 @@ import { keyColumn } from '../../../language/ir/partition-key.ts';
 import { printExpression } from '../../../language/ir/print/expression.ts';
 import type { Program, Relation, Role } from '../../../language/ir/program.ts';
 import {
+  channelNamed,
   isStatic,
   type Visible,
   type VisibleNames,
@@ -190,7 +191,7 @@ class Encoder {
   }
 
   #sentColumns(name: string): Visible['columns'] {
-    const channel = this.#scope.program.channels.find((each) => each.name === name);
+    const channel = channelNamed(this.#scope.program, name);
     const relation = this.#scope.role.relations.find((each) => each.name === name);
     return defined(channel ?? relation, `\`${name}\` is declared`).columns;
   }

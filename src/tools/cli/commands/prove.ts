@@ -5,7 +5,7 @@ import { counted } from '../../../base/counted.ts';
 import { jsonText } from '../../../base/json-document.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { droppedInvariants } from '../../../language/ir/schema.ts';
-import { loadProgram } from '../../../language/syntax/load.ts';
+import { hasOnlyLogs } from '../../../language/syntax/load.ts';
 import { makeFolder } from '../../../service/runtime/make-folder.ts';
 import { declaredProofs } from '../../api/invariant-proofs.ts';
 import { planProofs } from '../../api/plan-proofs.ts';
@@ -57,7 +57,9 @@ export async function proveCommand(
 
   const input = await readPlanOrProgram(file, context.replication);
   if (input.kind === 'err') return fail(input.error);
-  const prove = flags.invariants || isLog(input.value) ? proveInvariants : provePlan;
+  // A file that holds only logs has no plan worth certifying.
+  const isLog = input.value.kind === 'program' && hasOnlyLogs(input.value.source);
+  const prove = flags.invariants || isLog ? proveInvariants : provePlan;
   const result = await prove(context, file, input.value, flags);
   if (result.kind === 'err') return fail(result.error);
   const { proofs, report, interrupted } = result.value;
@@ -80,12 +82,6 @@ export async function proveCommand(
     terminal.out.write(textOf([...lines, ...field('Scripts', saved, stream.columns)]));
   }
   return interrupted ?? statuses[verdict];
-}
-
-/** A file that holds only logs has no plan worth certifying. */
-function isLog(input: PlanOrProgram): boolean {
-  const loaded = input.kind === 'program' ? loadProgram(input.source) : null;
-  return loaded?.kind === 'ok' && loaded.value.contractOf !== undefined;
 }
 
 /** Returns the first given flag that only makes sense if the program is optimized. */

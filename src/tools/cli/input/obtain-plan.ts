@@ -102,9 +102,7 @@ export async function readAsRequested(
   if (finished?.optimized.reached === false) return err(noPlan(finished));
   const { document } = plan;
   const size = counted(document.plan.machines, 'machine');
-  terminal.err.write(
-    `using a plan on ${size}, which survives ${survivalText(document.survives)}\n`,
-  );
+  terminal.err.write(`using a plan on ${size}, which survives ${survivalText(document)}\n`);
   noteConsistency(terminal, document);
   return ok({ kind: 'plan', plan });
 }

@@ -14,6 +14,7 @@ import type { FrontierPoint, PlanDocument, Requirement } from '../../../language
 import {
   failureText,
   gainText,
+  isPassedOver,
   isWithinLimit,
   logCondition,
   originalFits,
@@ -91,7 +92,7 @@ export function optimizeReport(
     ...field('Measured', measuredTexts(document), columns),
     ...field('Rewrites', [rewritesText(document, verbose)], columns),
     ...certificateLines(document, columns, { verbose }),
-    ...field('Survives', [`${survivalText(document.survives)}; no Byzantine fault`], columns),
+    ...field('Survives', [`${survivalText(document)}; no Byzantine fault`], columns),
     ...limit(field('Bug', refutedRewriteTexts(document), columns), 3).map(style.error),
     ...searchLines(document, verbose, columns),
     ...limit(field('Clients', clientTexts(document), columns), 4),
@@ -130,7 +131,7 @@ function headline(
     if ((cost.zones?.count ?? 1) > 1 && document.survives?.zones === undefined) {
       return `${file}: a plan on ${size}, but ${style.strong('it is unknown whether the protocol survives the loss of a zone')}${early}`;
     }
-    const condition = document.survives?.condition;
+    const condition = logCondition(document.logs);
     return `${file}: ${style.strong('the requirements are met')} on ${size}, as predicted below${condition ? `, ${condition}` : ''}${early}`;
   }
   if (document.trace.length === 0 && document.measured !== undefined)
@@ -365,13 +366,8 @@ function machineLines(
   // The report of an unchanged program begins with this reason.
   const seemsBeaten =
     trace.length > 0 &&
-    cost.objective === 'throughput' &&
-    cost.target === undefined &&
     measured === undefined &&
-    frontier.some(
-      ({ machines, throughput }) =>
-        isWithinLimit(machines, cost) && throughput > plan.predicted.throughput,
-    );
+    frontier.some((point) => isPassedOver({ plan, cost }, point));
   const why = seemsBeaten ? ["further processes gain less than the model's error"] : [];
   return [
     ...field('Machines', isLimitShown ? [limitText] : [], columns),

@@ -5,7 +5,7 @@ import { counted } from '../../../base/counted.ts';
 import { rate } from '../../../base/figures.ts';
 import { isEarlyStop } from '../../../base/search-record.ts';
 import type { PlanDocument, RoleDiagnosis, TraceStep } from '../../../language/plan/document.ts';
-import { isWithinLimit } from '../../../language/plan/wording.ts';
+import { isWithinLimit, maximizesThroughput } from '../../../language/plan/wording.ts';
 import { wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { blockedLines, obstacleLines } from './blocked.ts';
@@ -148,7 +148,7 @@ function unpaidText({ frontier, plan, cost }: PlanDocument): string {
   if (!isWithinLimit(faster.machines, cost)) {
     return `${next}, but the limit is ${cost.machinesMax}.`;
   }
-  return cost.objective === 'throughput' && cost.target === undefined
+  return maximizesThroughput(cost)
     ? `${next}, a gain within the error of the cost model.`
     : `${next}, but the objective does not ask for more throughput.`;
 }

@@ -4,7 +4,7 @@ import * as Plot from '@observablehq/plot';
 import { counted } from '../../../base/counted.ts';
 import { dollars, milliseconds, rate, ratio } from '../../../base/figures.ts';
 import type { FrontierPoint, PlanDocument } from '../../../language/plan/document.ts';
-import { isWithinLimit } from '../../../language/plan/wording.ts';
+import { isPassedOver, isWithinLimit } from '../../../language/plan/wording.ts';
 import { Chart } from './chart.tsx';
 import { TableHead } from './controls.tsx';
 import { DeploymentDiagram, marksAgainst, timeOf } from './deployment-diagram.tsx';
@@ -110,12 +110,11 @@ export function TradeOffsView({ plan, argument }: ViewProps) {
 }
 
 /** Says why a point of the front was not chosen, and how to get its plan. */
-function caveatOf({ plan, cost }: PlanDocument, { machines, throughput }: FrontierPoint): string {
-  const isFaster = throughput > plan.predicted.throughput;
-  const maximizesThroughput = cost.objective === 'throughput' && cost.target === undefined;
+function caveatOf(document: PlanDocument, point: FrontierPoint): string {
+  const { machines, throughput } = point;
   let reason = '';
-  if (!isWithinLimit(machines, cost)) reason = ' It is over the machine limit.';
-  else if (isFaster && maximizesThroughput) {
+  if (!isWithinLimit(machines, document.cost)) reason = ' It is over the machine limit.';
+  else if (isPassedOver(document, point)) {
     reason = " It was passed over, because its gain is within the cost model's error.";
   }
   const how = `optimize with \`--target ${Math.floor(throughput)}\` in place of \`--machines\``;
