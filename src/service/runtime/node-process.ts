@@ -8,7 +8,6 @@ import { setFlagsFromString } from 'node:v8';
 import { defined } from '../../base/assert.ts';
 import type { RoleSource } from '../../engine/exec/codegen/compile-kernel.ts';
 import { roleSource } from '../../engine/exec/compile.ts';
-import type { EvaluatorFactory } from '../../engine/exec/evaluator.ts';
 import { wireTopology } from '../../engine/exec/topology.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
 import { systemClock, wallClockMs } from '../wire/sockets.ts';
@@ -23,15 +22,6 @@ export const NODE_ENTRY: string = fileURLToPath(import.meta.url);
 /** The argument that makes this module run as a node. Without it, an import has no side effects. */
 export const NODE_FLAG = '--compart-node';
 
-/**
- * Replaces the compiled code. Another entry module must call this before the `start` message
- * arrives.
- */
-export function overrideEvaluator(make: EvaluatorFactory): void {
-  makeEvaluator = make;
-}
-
-let makeEvaluator: EvaluatorFactory | undefined;
 let node: ServedNode | null = null;
 let logger: Logger | null = null;
 
@@ -66,7 +56,6 @@ async function start({ settings, statusMs }: StartNode): Promise<void> {
       clock: throttle.clock,
       logger,
       defer: (call) => setImmediate(runThrottled, call),
-      makeEvaluator,
       onChange: report,
       onFailed: fail,
     },

@@ -9,7 +9,6 @@ import { Prng } from '../../base/prng.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { RoleSource } from '../../engine/exec/codegen/compile-kernel.ts';
 import { compileRole, defaultCompileOptions } from '../../engine/exec/compile.ts';
-import type { EvaluatorFactory } from '../../engine/exec/evaluator.ts';
 import type { ClausePlaces } from '../../engine/exec/fault.ts';
 import { memberCount, wireTopology } from '../../engine/exec/topology.ts';
 import type { Program } from '../../language/ir/program.ts';
@@ -80,7 +79,6 @@ export interface NodeEnvironment {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly defer: (call: () => void) => void;
-  readonly makeEvaluator?: EvaluatorFactory | undefined;
   /** Called when the node's readiness or its links may have changed. */
   readonly onChange: () => void;
   /** Called when the node has stopped for good. The process should exit. */

@@ -1,10 +1,10 @@
 /** Garbage-collected facts are freed, so the memory of a process does not grow with the history. */
 import { expect, test } from 'vitest';
-import { recordInputs } from '../../../bench/recorded-inputs.ts';
 import { CompiledEvaluator, type EvaluatorFactory } from '../../../src/engine/exec/evaluator.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
 import { programOf, shippedSource } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
+import { recordInputs } from './support/recorded-inputs.ts';
 
 /**
  * Paxos with a checkpoint every 10 ms (100 commands here), and so few keys that all are soon written.

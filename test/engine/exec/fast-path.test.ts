@@ -4,7 +4,6 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { recordInputs } from '../../../bench/recorded-inputs.ts';
 import { shippedText } from '../../../bench/shipped.ts';
 import { Machine } from '../../../src/engine/exec/machine.ts';
 import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
@@ -21,6 +20,7 @@ import {
 import { fastPathRole, roleWith } from './support/fast-path-role.ts';
 import { logInput, logOf } from './support/log-role.ts';
 import { randomRole } from './support/random-role.ts';
+import { recordInputs } from './support/recorded-inputs.ts';
 
 test.each(['proposer', 'acceptor', 'store'])(
   'most inputs of a Paxos %s take the fast path',

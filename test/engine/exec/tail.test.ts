@@ -1,7 +1,6 @@
 /** Log tails and sweeps preserve behaviour, and a Paxos leader uses both. */
 import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
-import { recordInputs } from '../../../bench/recorded-inputs.ts';
 import { shippedText } from '../../../bench/shipped.ts';
 import { Tail } from '../../../src/engine/exec/codegen/runtime/log-tail.ts';
 import { CompiledEvaluator as Process } from '../../../src/engine/exec/evaluator.ts';
@@ -15,6 +14,7 @@ import {
   messages,
   parseInputs,
 } from './support/compare-reference.ts';
+import { recordInputs } from './support/recorded-inputs.ts';
 import { logWith, tailRole } from './support/tail-role.ts';
 
 afterEach(() => {

@@ -68,7 +68,7 @@ export interface NodeOptions {
   readonly identity: TopologyNode;
   readonly code: NodeCode;
   readonly places?: ClausePlaces | undefined;
-  /** Replaces the compiled code, for comparisons. */
+  /** Replaces the compiled code, for tests. */
   readonly makeEvaluator?: EvaluatorFactory | undefined;
   readonly plan: string;
   readonly volume: VolumeStore;

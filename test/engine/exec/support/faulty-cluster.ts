@@ -45,7 +45,6 @@ export class FaultyCluster {
   #machines: BatchEvaluator[] = [];
   #inFlight: InFlight[] = [];
   #now = 0;
-  restarts = 0;
 
   constructor(program: Program, make: EvaluatorFactory, prng: Prng) {
     this.#program = program;
@@ -109,7 +108,6 @@ export class FaultyCluster {
       const kept = defined(this.#machines[part], 'a process').durableFacts();
       this.#machines[part] = this.#make(code, member, kept);
     }
-    this.restarts += 1;
     for (const part of parts) this.#react(part.index, []);
   }
 

@@ -5,22 +5,22 @@
  * that advances at a nominal rate of commands.
  */
 
-import { Prng } from '../src/base/prng.ts';
+import { Prng } from '../../../../src/base/prng.ts';
 import {
   type BatchEvaluator,
   CompiledEvaluator,
   type EvaluatorFactory,
-} from '../src/engine/exec/evaluator.ts';
-import type { NodeInput } from '../src/engine/exec/node-state.ts';
-import { type ClientMessage, Clients } from '../src/engine/sim/clients.ts';
+} from '../../../../src/engine/exec/evaluator.ts';
+import type { NodeInput } from '../../../../src/engine/exec/node-state.ts';
+import { type ClientMessage, Clients } from '../../../../src/engine/sim/clients.ts';
 import {
   type Deployment,
   defaultDeployOptions,
   deploy,
   type Process,
-} from '../src/engine/sim/deployment.ts';
-import type { History } from '../src/engine/sim/history.ts';
-import type { Program } from '../src/language/ir/program.ts';
+} from '../../../../src/engine/sim/deployment.ts';
+import type { History } from '../../../../src/engine/sim/history.ts';
+import type { Program } from '../../../../src/language/ir/program.ts';
 
 export interface Recorded {
   readonly process: Process;
@@ -42,16 +42,6 @@ export interface RecordOptions {
   readonly make?: EvaluatorFactory;
 }
 
-/** A source of commands that also receives their answers. */
-export type Load = Pick<Clients, 'isDone' | 'answered' | 'issue' | 'receive'>;
-
-export interface RunOptions extends RecordOptions {
-  /** Replaces the program's workload, which would keep the whole history in memory. */
-  readonly load: Load;
-  /** Called after each round of deliveries. */
-  readonly onProgress: () => void;
-}
-
 const compiled: EvaluatorFactory = (code, me, recovered) =>
   new CompiledEvaluator(code, me, recovered);
 
@@ -61,7 +51,7 @@ const warmUpUs = 3_000_000;
 
 class Recorder {
   readonly deployment: Deployment;
-  readonly clients: Load;
+  readonly clients: Clients;
   readonly #machines: readonly BatchEvaluator[];
   readonly #inboxes: NodeInput[][];
   readonly #due: { process: number; timer: string; periodUs: number; at: number }[] = [];
@@ -70,15 +60,13 @@ class Recorder {
     channel: string;
     fact: NodeInput & { kind: 'message' };
   }[] = [];
-  readonly #isRecording: boolean;
   readonly batches: NodeInput[][][];
   readonly answered: number[][];
   #now = 0;
 
-  constructor(program: Program, options: RecordOptions, load: Load, isRecording: boolean) {
+  constructor(program: Program, options: RecordOptions, clients: Clients) {
     this.deployment = deploy(program, { ...defaultDeployOptions, clients: options.clients });
-    this.clients = load;
-    this.#isRecording = isRecording;
+    this.clients = clients;
     const { processes } = this.deployment;
     const make = options.make ?? compiled;
     this.#machines = processes.map(({ code, member }) => make(code, member, null));
@@ -94,7 +82,7 @@ class Recorder {
     }
   }
 
-  run(clients: number, onProgress: () => void): void {
+  run(clients: number): void {
     for (const { index } of this.deployment.processes) this.#runBatch(index, []);
     while (this.#now < warmUpUs) {
       this.#advanceClock(1000);
@@ -105,7 +93,6 @@ class Recorder {
       const before = this.clients.answered;
       this.#deliver();
       this.#answerAll();
-      onProgress();
       this.#advanceClock(Math.max(this.clients.answered - before, 1) * commandUs);
     }
   }
@@ -136,10 +123,8 @@ class Recorder {
   #runBatch(index: number, inbox: NodeInput[]): void {
     const machine = this.#machines[index];
     if (machine === undefined) throw new Error('a process of the deployment');
-    if (this.#isRecording) {
-      this.batches[index]?.push(inbox);
-      this.answered[index]?.push(this.clients.answered);
-    }
+    this.batches[index]?.push(inbox);
+    this.answered[index]?.push(this.clients.answered);
     const { ticks, fault } = machine.evaluate(inbox);
     if (fault !== null) throw new Error(fault.message);
     for (const { channel, destination, fact } of ticks.flatMap(({ outbox }) => outbox)) {
@@ -173,8 +158,8 @@ class Recorder {
  */
 export function recordInputs(program: Program, options: RecordOptions): Recorded {
   const clients = new Clients(program, options, Prng.fromSeed(1));
-  const recorder = new Recorder(program, options, clients, true);
-  recorder.run(options.clients, () => undefined);
+  const recorder = new Recorder(program, options, clients);
+  recorder.run(options.clients);
   const size = (index: number): number =>
     (recorder.batches[index] ?? []).reduce((sum, inputs) => sum + inputs.length, 0);
   const candidates = recorder.deployment.processes.filter(({ role }) => role === options.role);
@@ -186,9 +171,4 @@ export function recordInputs(program: Program, options: RecordOptions): Recorded
     answered: recorder.answered[busiest.index] ?? [],
     history: clients.history,
   };
-}
-
-/** Runs a workload in the same way without recording anything. */
-export function runWhole(program: Program, options: RunOptions): void {
-  new Recorder(program, options, options.load, false).run(options.clients, options.onProgress);
 }
