@@ -7,7 +7,6 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
 import { at } from '../src/base/assert.ts';
 import { bucketCount } from '../src/language/ir/buckets.ts';
@@ -17,8 +16,7 @@ import { int } from '../src/language/ir/expression.ts';
 import { programOf } from '../src/service/manage/release.ts';
 import { loadPlan } from '../src/tools/api/load.ts';
 import { managed } from '../test/service/manage/support/programs.ts';
-import { startRecording } from './results/operations.ts';
-import { compareSides } from './side-by-side.ts';
+import { compareSides, recordComparison } from './side-by-side.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -45,12 +43,7 @@ const group = changeRole(programOf(release, 0), at(release.roles, 0).name, (role
   ...role,
   initial: [...role.initial, ...owned],
 }));
-const { ratio, sides } = await compareSides(fixed, { fixed: {}, managed: {} }, values, {
+const comparison = await compareSides(fixed, { fixed: {}, managed: {} }, values, {
   managed: { ...fixed, ...group },
 });
-const record = startRecording(`buckets.ts ${basename(file)}`);
-const interval = ratio.interval?.map((each) => each.toFixed(2)).join(' to ') ?? 'none';
-record(
-  `A managed group has ${ratio.capacity.toFixed(2)} of the capacity (95 % interval: ${interval}).`,
-);
-record(`Bottlenecks: ${sides.original.bottleneck} and ${sides.optimized.bottleneck}`);
+recordComparison('buckets', { reference: 'fixed group', subject: 'managed group' }, comparison);

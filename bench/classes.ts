@@ -9,8 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { at, invariant } from '../src/base/assert.ts';
 import { compileRole, defaultCompileOptions } from '../src/engine/exec/compile.ts';
 import { Machine } from '../src/engine/exec/machine.ts';
-import { median } from '../src/service/measure/statistics.ts';
-import { headerLines, tableLine, times } from './markdown-table.ts';
+import { startRecording } from './results/data.ts';
 import { programIn } from './side-by-side.ts';
 
 const rounds = 9;
@@ -64,16 +63,7 @@ const cases = sizes.map(([keys, seats]) => ({
 }));
 for (let round = 0; round < rounds; round++) for (const { time, us } of cases) us.push(time());
 
-console.log(
-  headerLines([
-    'Keys',
-    'Seats per key',
-    `µs per call: median (range) of ${rounds} rounds`,
-    'Over the first row',
-  ]),
-);
+const record = startRecording('instances');
 for (const { keys, seats, us } of cases) {
-  const range = `${Math.min(...us).toFixed(1)} to ${Math.max(...us).toFixed(1)}`;
-  const ratio = times(median(us) / median(at(cases, 0).us));
-  console.log(tableLine([`${keys}`, `${seats}`, `${median(us).toFixed(1)} (${range})`, ratio]));
+  record({ Keys: keys, 'Seats per key': seats, 'µs per call': us });
 }

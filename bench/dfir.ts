@@ -6,8 +6,10 @@
  */
 import { parseArgs } from 'node:util';
 import { buildEngine } from '../src/service/dfir/build.ts';
+import type { Measured } from '../src/service/measure/comparison.ts';
 import { engineCache } from '../src/tools/cli/input/dfir-engine.ts';
-import { headerLines, tableLine } from './markdown-table.ts';
+import { times } from './markdown-table.ts';
+import { startRecording } from './results/data.ts';
 import { compareSides, programIn } from './side-by-side.ts';
 
 const { values, positionals } = parseArgs({
@@ -19,27 +21,31 @@ const { values, positionals } = parseArgs({
   },
 });
 
+const record = startRecording('dfir');
+
+const busiest = ({ capacity, bottleneck }: Measured): string =>
+  `${(1e6 / capacity).toFixed(1)} µs, ${bottleneck}`;
+const total = ({ cpuMsPerCommand }: Measured): string =>
+  `${(1000 * cpuMsPerCommand).toFixed(0)} µs`;
+
 async function measure(file: string): Promise<void> {
   const program = await programIn(file);
   const built = await buildEngine(program, { cache: engineCache() });
   if (built.kind === 'err') throw new Error(JSON.stringify(built.error.diagnostic));
   const engines = { node: {}, dfir: { binaryOf: () => built.value.binary } };
   const { ratio, sides, obstacles } = await compareSides(program, engines, values);
-  const busiest = [sides.original, sides.optimized].map(
-    ({ capacity, bottleneck }) => `${(1e6 / capacity).toFixed(1)} µs (${bottleneck})`,
-  );
-  const totals = [sides.original, sides.optimized].map(
-    ({ cpuMsPerCommand }) => `${(1000 * cpuMsPerCommand).toFixed(0)} µs`,
-  );
-  const interval = ratio.interval?.map((each) => each.toFixed(2)).join(' to ') ?? 'no interval';
-  console.log(
-    tableLine([file, ...busiest, `${ratio.capacity.toFixed(2)}x (${interval})`, ...totals]),
-  );
+  const interval = ratio.interval?.map((each) => each.toFixed(2)).join('–') ?? 'no interval';
+  record({
+    Program: file,
+    'Busiest node, Node': busiest(sides.original),
+    'Busiest node, DFIR': busiest(sides.optimized),
+    'All nodes, Node': total(sides.original),
+    'All nodes, DFIR': total(sides.optimized),
+    'Capacity on DFIR (95 % interval)': `${times(ratio.capacity)} (${interval})`,
+  });
   for (const text of obstacles) {
-    console.error(`Noise: ${text.replace('the original', 'Node').replace('the plan', 'DFIR')}`);
+    record({ Note: text.replace('the original', 'Node').replace('the plan', 'DFIR') });
   }
 }
 
-const columns = ['Busiest node, Node', 'Busiest node, DFIR', 'Node over DFIR'];
-console.log(headerLines(['CPU per command', ...columns, 'All nodes, Node', 'All nodes, DFIR']));
 for (const file of positionals.length > 0 ? positionals : ['paxos.ir']) await measure(file);

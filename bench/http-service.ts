@@ -46,18 +46,17 @@ export class Lab {
   /** Runs `work`, and then stops all processes. The folder with their logs is kept if it fails. */
   static async run(work: (lab: Lab) => Promise<void>): Promise<void> {
     const lab = new Lab();
-    for (const signal of ['SIGINT', 'SIGTERM']) {
-      process.once(signal, () => {
-        lab.#signal();
-        process.kill(process.pid, signal);
-      });
-    }
+    // An interrupt fails the run, so that the caller cleans up too.
+    const interrupts = ['SIGINT', 'SIGTERM'].map(async (signal) => {
+      await once(process, signal);
+      throw new Error(`interrupted by ${signal}`);
+    });
     try {
-      await work(lab);
+      await Promise.race([work(lab), ...interrupts]);
     } catch (thrown) {
       throw new Error(`the run failed; its logs are in ${lab.folder}`, { cause: thrown });
     } finally {
-      await Promise.all(lab.#signal().map((child) => once(child, 'exit')));
+      await lab.#stop();
     }
     rmSync(lab.folder, { recursive: true });
   }
@@ -115,8 +114,12 @@ export class Lab {
     return JSON.parse(readFileSync(join(this.folder, name, 'deployment.json'), 'utf8')).nodes;
   }
 
-  #signal(): readonly ChildProcess[] {
-    return this.#children.filter((child) => child.kill('SIGTERM'));
+  async #stop(): Promise<void> {
+    // Interrupted work may start more processes in the meantime.
+    while (this.#children.length > 0) {
+      const running = this.#children.splice(0).filter((child) => child.kill('SIGTERM'));
+      await Promise.all(running.map((child) => once(child, 'exit')));
+    }
   }
 }
 

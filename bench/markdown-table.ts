@@ -5,8 +5,14 @@ export function headerLines(columns: readonly string[]): string {
   return `${tableLine(columns)}\n|${columns.map(() => '---|').join('')}`;
 }
 
-export function tableLine(cells: readonly (string | number)[]): string {
+export type Cells = readonly (string | number)[];
+
+export function tableLine(cells: Cells): string {
   return `| ${cells.join(' | ')} |`;
+}
+
+export function table(columns: readonly string[], rows: readonly Cells[]): string {
+  return [headerLines(columns), ...rows.map(tableLine)].join('\n');
 }
 
 /** Formats a ratio for a cell: `3.90x`. */

@@ -20,7 +20,7 @@ import { type Admin, activeGroups, isSettled } from '../src/service/manage/admin
 import { counters, repeat, TicketChecker } from '../test/service/manage/support/programs.ts';
 import { CounterService } from './manage/service.ts';
 import { Timeline } from './manage/timeline.ts';
-import { startRecording } from './results/operations.ts';
+import { startRecording } from './results/data.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -31,7 +31,9 @@ const { values, positionals } = parseArgs({
     seed: { type: 'string', default: '0' },
   },
 });
-const record = startRecording(`operations.ts ${process.argv.slice(2).join(' ')}`);
+const [scenario = 'story'] = positionals;
+const record = startRecording(scenario);
+const note = (text: string): void => record({ Note: text });
 const prng = Prng.fromSeed(Number(values.seed));
 const service = new CounterService();
 const checker = new TicketChecker();
@@ -124,12 +126,12 @@ async function autoscale(): Promise<void> {
     const [before, timeline] = [await groups(), new Timeline()];
     while (timeline.second < 240 && !((await groups()) !== before && (await hasSettled())))
       await sleep(1000);
-    record(
+    note(
       `at ${Math.round(rate)} commands/s: from ${before} to ${await groups()} groups in ${timeline.second} s`,
     );
   }
   await load.stop();
-  for (const line of service.log.match(/^autoscaler.*/gm) ?? []) record(line);
+  for (const line of service.log.match(/^autoscaler.*/gm) ?? []) note(line);
 }
 
 async function campaign(): Promise<void> {
@@ -181,7 +183,7 @@ async function campaign(): Promise<void> {
       `${checker.answered} commands, ${service.moves} moves, kills: ${JSON.stringify(kills)}`,
     );
   }
-  record(
+  note(
     `kills: ${Object.entries(kills)
       .map(([victim, count]) => `${victim} ${count}`)
       .join(', ')}`,
@@ -205,14 +207,18 @@ const scenarios: Readonly<Record<string, () => Promise<void>>> = {
   campaign,
 };
 try {
-  await defined(scenarios[positionals[0] ?? 'story'], 'the scenario exists')();
+  await defined(scenarios[scenario], 'the scenario exists')();
 } finally {
   await service.stop();
 }
 const problems = checker.problems();
-record(
-  `${checker.answered} commands, ${service.moves} moves, ${problems.length} violations (seed ${values.seed})`,
-);
-for (const problem of problems.slice(0, 5)) record(problem);
+record({
+  Scenario: scenario,
+  Commands: checker.answered,
+  Moves: service.moves,
+  Violations: problems.length,
+  Flags: process.argv.slice(3).join(' '),
+});
+for (const problem of problems.slice(0, 5)) note(problem);
 if (problems.length === 0) rmSync(service.folder, { recursive: true });
 process.exit(problems.length === 0 ? 0 : 1);

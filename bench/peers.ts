@@ -5,7 +5,7 @@
  * Go builds the peers from `bench/peers`.
  *
  * The systems take turns under load, with equal CPU shares that the kernel enforces. That needs Linux
- * and root. In the first table each system has the same share, however many processes it has. In the
+ * and root. In the first comparison each system has the same share, however many processes it has. In the
  * second each process has the same share, as in `optimize bench`. Shares are in cores.
  *
  *     npm run build && npx tsx bench/peers.ts [--plan FILE] [--clients 256] [--bytes 16]
@@ -21,10 +21,9 @@ import { at } from '../src/base/assert.ts';
 import { sum } from '../src/base/collections.ts';
 import { median } from '../src/service/measure/statistics.ts';
 import { type CappedGroups, openGroups } from './capacity/cgroups.ts';
-import { currentCommit } from './commit.ts';
 import { type HttpLoad, type HttpStore, Lab, loadFor } from './http-service.ts';
-import { headerLines, tableLine } from './markdown-table.ts';
 import { startEtcd, startMinimal, versionOf } from './peers/clusters.ts';
+import { startRecording } from './results/data.ts';
 
 const { values } = parseArgs({
   options: {
@@ -113,13 +112,6 @@ const columns: readonly (readonly [string, keyof Round])[] = [
   ['Share used in %', 'usedPercent'],
 ];
 
-function cellOf(figures: readonly number[]): string {
-  const [middle, least, most] = [median(figures), Math.min(...figures), Math.max(...figures)].map(
-    (figure) => Number(figure.toPrecision(3)).toLocaleString('en-US'),
-  );
-  return `${middle} (${least} to ${most})`;
-}
-
 async function startSystems(lab: Lab): Promise<readonly System[]> {
   const plan = values.plan === undefined ? lab.optimizePaxos() : resolve(values.plan);
   return [
@@ -139,7 +131,7 @@ function enforce({ holder, cores }: Share, { pids }: HttpStore, groups: CappedGr
   else for (const pid of pids) groups.limit([pid], cores);
 }
 
-async function printComparison(systems: readonly System[], share: Share): Promise<void> {
+async function compareSystems(systems: readonly System[], share: Share): Promise<void> {
   const sides = systems.map((system) => ({ ...system, rounds: [] as Round[] }));
   for (let round = 0; round < Number(values.rounds); round++) {
     for (const turn of sides.keys()) {
@@ -147,14 +139,19 @@ async function printComparison(systems: readonly System[], share: Share): Promis
       rounds.push(await measure(store, share));
     }
   }
-  console.log(`Each ${share.holder} may use ${share.cores} cores:\n`);
-  console.log(headerLines(['System', 'Processes', ...columns.map(([label]) => label), 'Failed']));
+  const record = startRecording(`peers per ${share.holder}`);
   for (const { name, store, rounds } of sides) {
-    const cells = columns.map(([, figure]) => cellOf(rounds.map((each) => each[figure])));
-    const failed = sum(rounds.map((each) => each.failed));
-    console.log(tableLine([name, `${store.pids.length}`, ...cells, `${failed}`]));
+    const cells = columns.map(([label, figure]) => [label, rounds.map((each) => each[figure])]);
+    record({
+      System: name,
+      Processes: store.pids.length,
+      ...Object.fromEntries(cells),
+      Failed: sum(rounds.map((each) => each.failed)),
+    });
   }
-  console.log();
+  const limit = `Each ${share.holder} may use ${share.cores} of ${availableParallelism()} cores`;
+  const workload = `${load.clients} clients, ${load.bytes}-byte values`;
+  record({ Note: `${limit}; ${workload}, ${values.rounds} rounds of ${load.seconds} s.` });
 }
 
 const groups = openGroups(`compart-peers-${process.pid}`);
@@ -166,12 +163,9 @@ try {
     for (const { store } of systems) await loadFor(store, warmup);
     for (const share of shares) {
       for (const { store } of systems) enforce(share, store, groups.value);
-      await printComparison(systems, share);
+      await compareSystems(systems, share);
     }
   });
 } finally {
   groups.value.remove();
 }
-const settings = `${load.clients} clients, ${load.bytes}-byte values, ${availableParallelism()} cores`;
-const rounds = `the median and the range of ${values.rounds} rounds of ${load.seconds} s`;
-console.log(`Commit ${currentCommit()}; ${settings}; ${rounds}.`);

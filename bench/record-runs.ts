@@ -7,7 +7,7 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -15,7 +15,7 @@ import { at } from '../src/base/assert.ts';
 import { sum } from '../src/base/collections.ts';
 import type { BenchDocument } from '../src/service/measure/bench-document.ts';
 import { currentCommit } from './commit.ts';
-import { recordedSeries, type Series, seriesFile } from './results/series.ts';
+import { type Series, seriesFile } from './results/data.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const [runsText = '', ...args] = process.argv.slice(2);
@@ -49,7 +49,7 @@ function stealSince(before: ReturnType<typeof cpuTicks>): { readonly stealPercen
 
 function record(count: number): void {
   const commit = currentCommit();
-  const earlier = recordedSeries();
+  const save = seriesFile.startEntry();
   const runs: Series['runs'][number][] = [];
   while (runs.length < count) {
     const ticks = cpuTicks();
@@ -57,19 +57,17 @@ function record(count: number): void {
     const obstacles = measured.obstacles.length > 0 && { obstacles: measured.obstacles };
     // Rounding up could turn a miss of a threshold into a pass.
     const roundedDown = Math.floor(100 * ratio.capacity) / 100;
-    runs.push({ ratio: roundedDown, verdict, ...obstacles, ...stealSince(ticks) });
-    console.log(runs.at(-1), ratio.interval, ...measured.notes);
-    // Writing after each run keeps an interrupted series from hiding its results.
-    const series: Series = {
+    const interval = ratio.interval && { interval: ratio.interval };
+    runs.push({ ratio: roundedDown, ...interval, verdict, ...obstacles, ...stealSince(ticks) });
+    console.log(runs.at(-1), ...measured.notes);
+    save({
       command: args.join(' '),
       commit,
       machines: [original.machines, optimized.machines],
       predicted: Number(ratio.predicted.toFixed(2)),
       groups,
       runs,
-    };
-    writeFileSync(seriesFile, `${JSON.stringify([...earlier, series], null, 2)}\n`);
-    execFileSync('npx', ['biome', 'format', '--write', fileURLToPath(seriesFile)], { cwd: root });
+    });
   }
 }
 

@@ -16,12 +16,10 @@ import { type OptimizeOptions, optimize } from '../src/index.ts';
 import { designOf } from '../src/language/ir/design.ts';
 import type { Program } from '../src/language/ir/program.ts';
 import { withCountsOf, withDesign } from '../src/language/syntax/load.ts';
-import type { Measured } from '../src/service/measure/comparison.ts';
 import { type LoadedPlan, loadPlan, specificationOf } from '../src/tools/api/load.ts';
 import { readProgramText } from '../src/tools/cli/input/program-text.ts';
-import { headerLines, tableLine, times } from './markdown-table.ts';
 import { shippedText } from './shipped.ts';
-import { compareSides, programIn } from './side-by-side.ts';
+import { compareSides, programIn, recordComparison } from './side-by-side.ts';
 
 type Side = readonly [name: string, program: Program];
 type Pair = readonly [reference: Side, subject: Side];
@@ -84,17 +82,6 @@ async function planOf(source: Source, options: Partial<OptimizeOptions>): Promis
   return plan.value;
 }
 
-function row(name: string, side: Measured): string {
-  const rates = side.rounds.map(({ throughput }) => Math.round(throughput));
-  return tableLine([
-    name,
-    `${side.capacity.toFixed(0)} commands/s (${Math.min(...rates)} to ${Math.max(...rates)})`,
-    `${side.throughput.toFixed(0)} commands/s`,
-    side.bottleneck,
-    `${(1000 * side.cpuMsPerCommand).toFixed(1)} µs per command`,
-  ]);
-}
-
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
@@ -105,7 +92,8 @@ const { values, positionals } = parseArgs({
   },
 });
 
-const [[reference, before], [subject, after]] = await match(positionals[0])
+const [experiment = ''] = positionals;
+const [[reference, before], [subject, after]] = await match(experiment)
   .with('expansion', baselineAndExpansion)
   .with('groups', plainGroupsAndPlan)
   .with('unreplicated', serverAndOneLog)
@@ -114,21 +102,5 @@ const [[reference, before], [subject, after]] = await match(positionals[0])
     throw new Error('usage: references.ts expansion|groups|unreplicated|class');
   });
 const options = { reference: {}, subject: {} };
-const { ratio, sides, obstacles, notes } = await compareSides(after, options, values, {
-  reference: before,
-});
-
-const interval = ratio.interval?.map(times).join(' to ') ?? 'none';
-console.log(
-  `The ${subject} has ${times(ratio.capacity)} the capacity (95 % interval: ${interval}).`,
-);
-console.log(`When all processes share this machine, it serves ${times(ratio.throughput)}.\n`);
-console.log(headerLines(['', 'capacity (range of rounds)', 'shared', 'bottleneck', 'total CPU']));
-console.log(row(reference, sides.original));
-console.log(row(subject, sides.optimized));
-for (const text of [...obstacles, ...notes]) {
-  const named = text
-    .replace('the plan', `the ${subject}`)
-    .replace('the original', `the ${reference}`);
-  console.log(`\nNote: ${named}`);
-}
+const comparison = await compareSides(after, options, values, { reference: before });
+recordComparison(experiment, { reference, subject }, comparison);

@@ -1,18 +1,14 @@
 /**
- * Regenerates the figures in `docs/results.md` and the README.
+ * Writes the figures of `docs/results.md` and the README. It measures nothing: it presents the runs
+ * in `bench/results`, and computes the predictions again.
  *
- *     npm run results                  all sections, in about two hours
- *     npm run results -- plans experts only these sections
- *
- * The sections `measured`, `larger`, `replicas`, `expansion`, `groups`, `unreplicated`, `class`,
- * `instances` and `peers` need an idle machine. `peers` also needs Go and root. `storage` needs cargo,
- * and runs real processes. All others are deterministic, except for dates and the seconds in
- * `certificates`. The sections `paxos`, `repeated` and `summary` present the runs that
- * `record-runs.ts` has recorded.
+ *     npm run results                   the plot and all sections, in a few minutes
+ *     npm run results -- gains summary  the plot and these sections
  */
 
 import { writeFileSync } from 'node:fs';
-import { locate, sections } from './results/tables.ts';
+import { gainsPlot, plotFile } from './results/plot.ts';
+import { locate, sections } from './results/sections.ts';
 
 const names = process.argv.slice(2);
 const known = sections.map(({ name }) => name);
@@ -21,6 +17,7 @@ if (unknown !== undefined) {
   console.error(`There is no section "${unknown}". The sections are: ${known.join(', ')}.`);
   process.exitCode = 2;
 } else {
+  writeFileSync(plotFile, gainsPlot());
   for (const section of sections) {
     if (names.length > 0 && !names.includes(section.name)) continue;
     const content = await section.compute();

@@ -2,6 +2,7 @@
 
 import * as Plot from '@observablehq/plot';
 import { parseHTML } from 'linkedom';
+import type { Row } from '../results/data.ts';
 
 export class Timeline {
   readonly #startedAt = performance.now();
@@ -22,13 +23,18 @@ export class Timeline {
   }
 
   /** Runs one phase, and describes its throughput and its longest call. */
-  async phase(label: string, job: () => Promise<unknown>): Promise<string> {
+  async phase(label: string, job: () => Promise<unknown>): Promise<Row> {
     const { second } = this;
     this.#events.push({ second, label });
     await job();
     const calls = this.#seconds.slice(second, this.second).flat();
     const [seconds, longest] = [this.second - second, calls.reduce((a, b) => Math.max(a, b), 0)];
-    return `${label || 'steady'}: ${seconds} s, ${Math.round(calls.length / seconds)} commands/s, longest ${Math.round(longest)} ms`;
+    return {
+      Phase: label || 'steady',
+      Seconds: seconds,
+      'Commands/s': Math.round(calls.length / seconds),
+      'Longest wait in ms': Math.round(longest),
+    };
   }
 
   svg(): string {

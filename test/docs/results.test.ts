@@ -1,32 +1,55 @@
 /** The documents take their figures from `npm run results`, and its predictions are up to date. */
 
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { locate, sections, withoutStamp } from '../../bench/results/tables.ts';
+import { defaultPlans, latestGain } from '../../bench/results/gains.ts';
+import { gainsPlot, plotFile } from '../../bench/results/plot.ts';
+import { locate, sections } from '../../bench/results/sections.ts';
 import { nodeModel } from '../../cost-models/index.ts';
-import { defined } from '../../src/base/assert.ts';
 import { median } from '../../src/service/measure/statistics.ts';
 import { filesUnder, root } from '../support/files.ts';
 import { soakUnless } from '../support/tiers.ts';
 
-// test/optimizer/experts/experts.test.ts checks the table `experts`.
-const quick = ['summary', 'paxos', 'repeated', 'published', 'operations'];
-const slow = ['plans', 'others'];
+const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
-for (const section of sections) {
-  const isQuick = quick.includes(section.name);
-  if (!isQuick && !slow.includes(section.name)) continue;
-  test(`\`npm run results -- ${section.name}\` changes nothing`, soakUnless(isQuick), async () => {
-    expect(withoutStamp(locate(section).content)).toBe(withoutStamp(await section.compute()));
+// test/optimizer/experts/experts.test.ts checks the table `experts`.
+for (const section of sections.filter(({ name }) => name !== 'experts')) {
+  const tier = soakUnless(section.name !== 'others');
+  test(`\`npm run results -- ${section.name}\` changes nothing`, tier, async () => {
+    expect(locate(section).content).toBe(await section.compute());
   });
 }
 
+test('the plot shows the recorded runs', () => {
+  expect(readFileSync(plotFile, 'utf8')).toBe(gainsPlot());
+});
+
+test('a gain is the median and the range of the latest series, even if an earlier one was better', () => {
+  const series = (command: string, ratios: readonly number[]) => ({
+    command,
+    commit: 'abc',
+    machines: [1, 3] as const,
+    predicted: 4,
+    runs: ratios.map((ratio) => ({ ratio, verdict: 'faster' })),
+  });
+  const recorded = [series('a.ir', [8, 9]), series('a.ir', [6, 1, 2]), series('b.ir', [7])];
+  expect(latestGain('a.ir', recorded)).toMatchObject({ median: 2, min: 1, max: 6 });
+});
+
+test('the page has every default plan that differs from its original, with its present size', () => {
+  const present = filesUnder('test/protocols/transcripts', ['.txt']).flatMap((path) => {
+    const [, headline = ''] = read(path).split('\n');
+    const machines = /predicted throughput on (\d+) machines/.exec(headline)?.[1];
+    return machines === undefined ? [] : [`${basename(path, '.txt')}.ir on ${machines}`];
+  });
+  const shown = defaultPlans.map((command) => `${command} on ${latestGain(command).machines[1]}`);
+  expect(shown.sort()).toEqual(present.sort());
+});
+
 test('the tolerance covers the median error of the gains outside the fit', () => {
-  const section = sections.find(({ name }) => name === 'measured');
-  const cells = locate(defined(section, 'the table exists')).content.matchAll(/\| [+-]?(\d+)% \|/g);
-  const errors = Array.from(cells, ([, percent]) => Number(percent) / 100);
-  expect(errors.length).toBeGreaterThan(10);
+  const gains = defaultPlans.map((command) => latestGain(command));
+  const errors = gains.map((gain) => Math.abs(gain.predicted / gain.median - 1));
   expect(nodeModel.tolerance).toBeGreaterThanOrEqual(median(errors));
 });
 
@@ -48,8 +71,6 @@ const pages = [
   ...['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md'],
   ...filesUnder('docs', ['.md']).filter((path) => !path.startsWith('docs/adr/')),
 ];
-
-const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
 test('no page has a figure that was copied by hand', () => {
   const found = pages.flatMap((page) =>

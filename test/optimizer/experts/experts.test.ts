@@ -11,7 +11,7 @@ import {
   expertsCases,
   publishedRatio,
 } from '../../../bench/results/experts.ts';
-import { expertsCells } from '../../../bench/results/tables.ts';
+import { expertsCells } from '../../../bench/results/predictions.ts';
 import { publishedModel } from '../../../cost-models/index.ts';
 import { timeOf } from '../../../src/optimizer/extract/cost-model.ts';
 import { soak } from '../../support/tiers.ts';

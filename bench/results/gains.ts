@@ -1,0 +1,119 @@
+/** Presents the latest series of `optimize bench` runs for each plan. */
+
+import { at, defined } from '../../src/base/assert.ts';
+import { median } from '../../src/service/measure/statistics.ts';
+import { table, times } from '../markdown-table.ts';
+import { type Series, seriesFile } from './data.ts';
+
+/** The shipped protocols whose default plan differs from the original. */
+export const defaultPlans: readonly string[] = [
+  'paxos.ir',
+  'raft.ir',
+  'voting.ir',
+  '2pc.ir',
+  '2pc-recovery.ir',
+  'verified-kvs.ir',
+  'abd.ir',
+  'chain.ir',
+  'corfu.ir',
+  'blob-store.ir',
+  'quota.ir',
+  'kvs-causal.ir',
+  'kvs-talk.ir',
+];
+
+export const plansWithFlags: readonly string[] = [
+  'paxos.ir --no-partition',
+  'test/cases/services/accounts.ir --tolerate 1 --log vr',
+  'kvs.ir --machines 8 --route-clients',
+  'kvs-lww.ir --machines 8 --route-clients',
+  'kvs-lww-hot.ir --machines 8 --route-clients',
+];
+
+const chosenForLargeValues = 'paxos.ir, 256 bytes, chosen plan';
+
+export const plansForLargeValues: readonly string[] = [
+  chosenForLargeValues,
+  'paxos.ir, 256 bytes, batched plan',
+];
+
+/** A series with the median and the range of its ratios. */
+export interface Gain extends Required<Omit<Series, 'groups'>> {
+  /** The command without the folder of its program. */
+  readonly label: string;
+  readonly median: number;
+  readonly min: number;
+  readonly max: number;
+}
+
+export function latestGain(command: string, recorded: readonly Series[] = seriesFile.read()): Gain {
+  const found = recorded.findLast((series) => series.command === command);
+  const series = defined(found, `${command} has been measured`);
+  const ratios = series.runs.map(({ ratio }) => ratio);
+  return {
+    ...series,
+    label: command.replace(/^\S*\//, ''),
+    machines: defined(series.machines, 'a recent series has its processes'),
+    predicted: defined(series.predicted, 'a recent series has its prediction'),
+    median: median(ratios),
+    min: Math.min(...ratios),
+    max: Math.max(...ratios),
+  };
+}
+
+const span = (bounds: readonly number[]): string =>
+  bounds.map((bound) => bound.toFixed(2)).join('–');
+
+function intervalOfFirstRun({ runs }: Gain): string {
+  const { interval } = at(runs, 0);
+  return interval === undefined ? 'not kept' : span(interval);
+}
+
+export function gainsTable(): string {
+  const rows = [...defaultPlans, ...plansWithFlags].map((command) => {
+    const { label, machines, predicted, median, min, max, runs, commit } = latestGain(command);
+    const range = runs.length > 1 ? ` (${span([min, max])})` : '';
+    const inconclusive = runs.filter(({ verdict }) => verdict === 'inconclusive').length;
+    const count = inconclusive > 0 ? `${runs.length} (${inconclusive} inconclusive)` : runs.length;
+    return [
+      `\`${label}\``,
+      machines.join('→'),
+      times(predicted),
+      times(median) + range,
+      count,
+      commit,
+    ];
+  });
+  return table(['`optimize bench`', 'Processes', 'Predicted', 'Measured', 'Runs', 'Commit'], rows);
+}
+
+export function valuesTable(): string {
+  const rows = ['paxos.ir, 16 bytes', 'paxos.ir, 16 bytes, one log', ...plansForLargeValues].map(
+    (command) => {
+      const gain = latestGain(command);
+      const ratios = [gain.predicted, gain.median].map(times);
+      return [
+        gain.label,
+        gain.machines.join('→'),
+        ...ratios,
+        intervalOfFirstRun(gain),
+        gain.commit,
+      ];
+    },
+  );
+  return table(['Plan', 'Processes', 'Predicted', 'Measured', '95 % interval', 'Commit'], rows);
+}
+
+/** The headline of the README. */
+export function paxosSummary(): string {
+  const { median, min, max, machines, runs } = latestGain('paxos.ir');
+  const large = latestGain(chosenForLargeValues);
+  return [
+    `With 16-byte values, the optimized Paxos measured **${times(median)}** the original's capacity, on ${machines[1]}`,
+    `processes instead of ${machines[0]}. That is the median of ${runs.length} runs, which range from ${times(min)} to ${times(max)}.`,
+    '',
+    '**That gain holds only for small values, near saturation and without HTTP.** With 256-byte values,',
+    `the optimizer promises ${times(large.predicted)} for a plan that measured **${times(large.median)}** (one run, 95 % interval`,
+    `${intervalOfFirstRun(large)}). Run \`bench\` on your own workload.`,
+  ].join('\n');
+}

@@ -1,0 +1,83 @@
+/** The plot at the top of `docs/results.md`: the measured gain of each plan against its prediction. */
+
+import * as Plot from '@observablehq/plot';
+import { parseHTML } from 'linkedom';
+import { times } from '../markdown-table.ts';
+import {
+  defaultPlans,
+  type Gain,
+  latestGain,
+  plansForLargeValues,
+  plansWithFlags,
+} from './gains.ts';
+
+export const plotFile: URL = new URL('../../docs/images/gains.svg', import.meta.url);
+
+const measuredColor = '#1f5fa8';
+const predictedColor = '#b45309';
+
+const isPaxos = ({ command }: Gain): boolean => command.startsWith('paxos.ir');
+
+export function gainsPlot(): string {
+  const gains = [...defaultPlans, ...plansWithFlags, ...plansForLargeValues]
+    .map((command) => latestGain(command))
+    .toSorted((a, b) => Number(isPaxos(b)) - Number(isPaxos(a)) || a.median - b.median);
+  const y = 'label';
+  const legend = (text: string, fill: string, dx: number) =>
+    Plot.text([text], { frameAnchor: 'top-left', fill, dx, dy: -26 });
+  const plot = Plot.plot({
+    document: parseHTML('<!doctype html><html><body></body></html>').document,
+    width: 900,
+    height: 90 + 23 * gains.length,
+    marginLeft: 310,
+    marginRight: 70,
+    marginTop: 40,
+    marginBottom: 50,
+    x: {
+      type: 'log',
+      inset: 15,
+      grid: true,
+      ticks: [1, 2, 3, 5, 10, 20],
+      tickFormat: (ratio) => `${ratio}x`,
+      label: "The plan's capacity over the original's (logarithmic)",
+      labelAnchor: 'center',
+      labelArrow: false,
+      labelOffset: 40,
+    },
+    y: { domain: gains.map(({ label }) => label), label: null, tickSize: 0, grid: true },
+    marks: [
+      Plot.ruleX([1]),
+      Plot.ruleY(gains, {
+        y,
+        x1: 'median',
+        x2: 'predicted',
+        stroke: predictedColor,
+        strokeDasharray: '2 3',
+      }),
+      Plot.ruleY(gains, { y, x1: 'min', x2: 'max', stroke: measuredColor, strokeWidth: 3 }),
+      Plot.dot(gains, { y, x: 'predicted', symbol: 'diamond2', r: 5, stroke: predictedColor }),
+      Plot.dot(gains, {
+        y,
+        x: 'median',
+        r: 4,
+        stroke: measuredColor,
+        fill: ({ runs }: Gain) => (runs.length > 1 ? measuredColor : 'white'),
+      }),
+      Plot.text(gains, {
+        y,
+        text: ({ median }: Gain) => times(median),
+        frameAnchor: 'right',
+        dx: 55,
+        fill: measuredColor,
+      }),
+      legend('● measured: median and range', measuredColor, 0),
+      legend('○ measured once', measuredColor, 240),
+      legend('◇ predicted', predictedColor, 390),
+    ],
+  });
+  plot.setAttribute('xmlns', 'http://www.w3.org/2000/svg');
+  // The plot has its own background, because the page around it may be dark.
+  plot.setAttribute('style', 'background: white; color: #1f2328; font-size: 13px');
+  // The last digits of a logarithm may differ between versions of Node.
+  return `${plot.outerHTML.replace(/(\.\d{2})\d+/g, '$1')}\n`;
+}
