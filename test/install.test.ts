@@ -1,4 +1,4 @@
-/** Packs the package, installs it in an empty folder, and uses it there as the README says. */
+/** Packs the package, installs it in an empty folder, and uses it there as the documents say. */
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,8 @@ import { integration } from './support/tiers.ts';
 // Installing the dependencies needs the package registry.
 describe('the installed package', integration, () => {
   const folder = mkdtempSync(join(tmpdir(), 'compart-install-'));
-  const example = codeBlocks('README.md').find(({ info }) => info[0] === 'js')?.text ?? '';
+  const example =
+    codeBlocks('docs/reference/library.md').find(({ info }) => info[0] === 'js')?.text ?? '';
   // npm passes its own settings to scripts, among them the location of this project.
   const env = Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !/^npm_(package|config_local)/.test(name)),
@@ -36,7 +37,7 @@ describe('the installed package', integration, () => {
     expect([original.machines, plan.machines]).toEqual([8, 18]);
   });
 
-  test("runs the README's library example", () => {
+  test('runs the example of the library reference', () => {
     expect(example).toContain("from 'compart'");
     writeFileSync(join(folder, 'example.js'), example);
     const out = run(process.execPath, ['example.js']);

@@ -52,12 +52,13 @@ test('the guide to protocols works as written', soak, async () => {
   );
 });
 
-test('the README shows the real output for the shipped voting protocol', async () => {
-  expect(await follow('README.md')).toEqual(['voting.ir']);
-  const excerpt = codeBlocks('README.md').find(({ info }) => info[0] === 'ir')?.text ?? '';
-  const shipped = readFileSync(join(root, 'protocols/voting.ir'), 'utf8');
-  expect(excerpt).toContain('role leader');
-  expect(missingLines(excerpt.split('\n'), shipped)).toEqual([]);
+test('the README shows the output in the transcript of Paxos', () => {
+  const blocks = codeBlocks('README.md').filter(({ info }) => info[0] === 'console');
+  const shown = blocks.flatMap(shownCommands);
+  const transcript = readFileSync(join(root, 'test/protocols/transcripts/paxos.txt'), 'utf8');
+  const [, report = ''] = transcript.split(/^\$ .*$/m);
+  expect(shown.map(({ argv }) => argv)).toEqual([['paxos.ir']]);
+  expect(shown.flatMap(({ lines }) => missingLines(lines, report))).toEqual([]);
 });
 
 test('the explanation of scaling shows a real report', soak, async () => {
