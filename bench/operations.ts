@@ -110,7 +110,7 @@ async function autoscale(): Promise<void> {
   await service.plan('raft', 'raft');
   const { plan } = JSON.parse(readFileSync(join(service.folder, 'raft.json'), 'utf8'));
   // All processes share this machine, so a group gets only a small part of its predicted throughput.
-  await service.start('raft.json --autoscale --machines 20 --utilization 1');
+  await service.start('raft.json --autoscale 1 --machines 20');
   const { client, admin } = await service.connect();
   const base = 0.005 * plan.predicted.throughput;
   let rate = base;

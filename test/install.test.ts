@@ -32,7 +32,7 @@ describe('the installed package', integration, () => {
   test('optimizes Paxos', () => {
     const argv = ['paxos.ir', '--cost', 'throughput', '--out', 'plan.json'];
     expect(run('node_modules/.bin/optimize', argv)).toMatch(/^paxos\.ir: \d\.\d\dx predicted/);
-    const json = run('node_modules/.bin/compart', ['emit', 'plan.json', '--target', 'json']);
+    const json = run('node_modules/.bin/compart', ['emit', 'plan.json', '--format', 'json']);
     const { original, plan }: PlanDocument = JSON.parse(json);
     expect([original.machines, plan.machines]).toEqual([8, 18]);
   });

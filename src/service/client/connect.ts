@@ -57,7 +57,7 @@ export function createClient<Typed extends Operations>(
   options: ConnectOptions,
 ): Client<Typed> {
   if (service?.schema !== SERVICE_SCHEMA) {
-    const message = 'the service description must come from `optimize emit PLAN --target client`';
+    const message = 'the service description must come from `optimize emit PLAN --format client`';
     throw new ClientError('configuration', message);
   }
   const { peers: givenPeers, credentials: given } = options;

@@ -3,7 +3,7 @@
  *
  * ```ts
  * import { connect } from 'compart/client';
- * import { service } from './paxos.client.ts'; // optimize emit PLAN --target client
+ * import { service } from './paxos.client.ts'; // optimize emit PLAN --format client
  *
  * const client = await connect(service, { peers: 'peers.json', credentials: 'clients/client' });
  * await client.call('put', { k: 1, v: 'one' });

@@ -157,7 +157,7 @@ export interface Service<Typed extends Operations = Operations> {
   readonly sessions?: readonly Session[];
   /** What computed partition keys may refer to. Absent if every key consists of columns. */
   readonly declarations?: Pick<Program, 'parameters' | 'functions' | 'lattices' | 'roles'>;
-  /** Never present. It carries the types that `emit --target client` writes. */
+  /** Never present. It carries the types that `emit --format client` writes. */
   readonly typed?: Typed;
 }
 

@@ -35,7 +35,7 @@ export const dfirMessages: Messages<DfirMessages> = defineMessages<DfirMessages>
         file === null
           ? 'pass `--functions FILE.mjs`, and put `FILE.rs` beside it'
           : `write them in ${file}`,
-        '`optimize emit --target dfir` writes a draft, `src/externs.rs`',
+        '`optimize emit --format dfir` writes a draft, `src/externs.rs`',
       ],
     }),
   },

@@ -21,7 +21,7 @@ export function printClient(service: Service): string {
       '  };',
     ];
   });
-  return `// Written by \`optimize emit --target client\`. Write it again when the plan changes.
+  return `// Written by \`optimize emit --format client\`. Write it again when the plan changes.
 //
 //   import { connect } from 'compart/client';
 //   const client = await connect(service, { peers: 'peers.json', credentials: 'clients/client' });

@@ -163,7 +163,7 @@ async function versionToMap(
     ({ from, groups }) => `${from.version} (${groups.map(groupName).join(', ')})`,
   );
   throw new Refusal(
-    `--mapping-from must name the version that the mapping converts: ${choices.join(' or ')}`,
+    `--mapping NAME@VERSION must name the version that the mapping converts: ${choices.join(' or ')}`,
   );
 }
 

@@ -18,3 +18,14 @@ export const EXIT = {
 } as const;
 
 export type ExitStatus = (typeof EXIT)[keyof typeof EXIT];
+
+/** The statuses as the help and the reference explain them. */
+export const exitMeanings: readonly (readonly [string, string])[] = [
+  [`${EXIT.yes}`, 'done, or the answer is yes'],
+  [`${EXIT.no}`, 'the answer is no: refuted, violated, or no plan within the limits'],
+  [`${EXIT.input}`, 'the input is invalid'],
+  [`${EXIT.unknown}`, 'no verdict was reached'],
+  [`${EXIT.environment}`, 'the environment failed, such as a port or a disk'],
+  [`${EXIT.bug}`, 'an internal error'],
+  [`${EXIT.interrupted}, ${EXIT.terminated}`, 'interrupted by SIGINT or SIGTERM'],
+];

@@ -7,13 +7,11 @@ import { processTerminal } from './terminal/terminal.ts';
 
 const argv = process.argv.slice(2);
 
-/** Reports an internal error in one line, with the stack trace under `--debug`. */
+/** Reports an internal error with its stack trace, which a bug report needs. */
 function reportBug(thrown: unknown): void {
-  const isDebug = argv.includes('--debug');
   const message = thrown instanceof Error ? thrown.message : String(thrown);
-  const stack = thrown instanceof Error && isDebug ? `${thrown.stack ?? ''}\n` : '';
-  const hint = isDebug ? '' : '; run again with `--debug` for a stack trace';
-  process.stderr.write(`compart: internal error: ${message}${hint}\n${stack}`);
+  const stack = thrown instanceof Error ? `${thrown.stack ?? ''}\n` : '';
+  process.stderr.write(`compart: internal error: ${message}\n${stack}`);
   process.exitCode = EXIT.bug;
 }
 

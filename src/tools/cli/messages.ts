@@ -41,20 +41,20 @@ type CommandMessages = {
   readonly CF0019: {
     readonly problem: string;
     readonly guesses: readonly string[];
-    readonly command: string | undefined;
+    readonly command: string;
   };
   readonly CF0076: { readonly file: string };
   readonly CF0020: { readonly file: string; readonly command: string };
   readonly CF0022: { readonly flag: string };
-  readonly CF0040: { readonly target: string };
-  readonly CF0041: { readonly flag: string; readonly target: string };
+  readonly CF0040: { readonly format: string };
+  readonly CF0041: { readonly flag: string; readonly format: string };
   readonly CF0044: { readonly flag: string };
   readonly CF0045: { readonly cause: string; readonly folder: string };
   readonly CF0046: { readonly cause: string; readonly folder: string };
   readonly CF0042: { readonly file: string };
   readonly CF0043: Readonly<Record<never, never>>;
   readonly CF0015: { readonly folder: string };
-  readonly CF0014: { readonly kind: string; readonly target: string };
+  readonly CF0014: { readonly format: string };
 };
 
 export const commandMessages: Messages<CommandMessages> = defineMessages<CommandMessages>()({
@@ -143,9 +143,9 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
   },
   CF0014: {
     title: 'an output format that this version does not have',
-    render: ({ kind, target }) => ({
-      message: `${kind} \`${target}\` is not part of this version`,
-      help: ['`optimize help emit` lists the targets'],
+    render: ({ format }) => ({
+      message: `the format \`${format}\` is not part of this version`,
+      help: ['`optimize help emit` lists the formats'],
     }),
   },
   CF0015: {
@@ -164,7 +164,7 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
     render: ({ file, problem }) => ({
       message: `${file} cannot be shown: ${problem}`,
       help: [
-        '`--with` takes the output of `verify --json`, `bench --json` or `sim --events --json`',
+        'after the plan, name the output of `verify --json`, `bench --json` or `sim --events --json`',
       ],
     }),
   },
@@ -200,7 +200,7 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
       message: problem,
       help: [
         ...guesses.map((guess) => `did you mean \`${guess}\`?`),
-        `\`optimize ${command === undefined ? '--help' : `help ${command}`}\` lists the arguments and options`,
+        `\`optimize help ${command}\` shows how to call it`,
       ],
     }),
   },
@@ -208,7 +208,7 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
     title: 'a JSON document where a program is expected',
     render: ({ file, command }) => ({
       message: `\`${command}\` takes a program, and ${file} is JSON`,
-      help: ['`optimize emit PLAN --target ir` converts a plan to a program'],
+      help: ['`optimize emit PLAN --format ir` converts a plan to a program'],
     }),
   },
   CF0076: {
@@ -219,17 +219,17 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
     }),
   },
   CF0040: {
-    title: 'a target of several files without a folder',
-    render: ({ target }) => ({
-      message: `the target \`${target}\` writes several files`,
+    title: 'a format of several files without a folder',
+    render: ({ format }) => ({
+      message: `the format \`${format}\` writes several files`,
       help: ['name a folder, as in `--out deploy`'],
     }),
   },
   CF0041: {
-    title: 'a flag of another target',
-    render: ({ flag, target }) => ({
-      message: `\`${flag}\` does not apply to the target \`${target}\``,
-      help: ['`optimize help emit` lists the options of each target'],
+    title: 'a flag of another format',
+    render: ({ flag, format }) => ({
+      message: `\`${flag}\` does not apply to the format \`${format}\``,
+      help: ['`optimize help emit --all` lists the options of each format'],
     }),
   },
   CF0042: {

@@ -40,7 +40,7 @@ test('the gateway serves the methods under their own names, with an instance per
 });
 
 test('the typed client has the types of the methods', async () => {
-  const { out } = await run('emit', 'bank.ts', '--target', 'client');
+  const { out } = await run('emit', 'bank.ts', '--format', 'client');
   expect(out).toContain('readonly history: {');
   expect(out).toMatch(
     /id: number; readonly note\?: .*ReadonlyArray<readonly \[string, ("a" \| 1|1 \| "a")\]>/,
@@ -50,7 +50,7 @@ test('the typed client has the types of the methods', async () => {
 
 test.each([
   ['CF0075', ['run', 'bank.ts', '--engine', 'dfir']],
-  ['CF0075', ['emit', 'bank.ts', '--target', 'dfir', '--out', 'rust']],
+  ['CF0075', ['emit', 'bank.ts', '--format', 'dfir', '--out', 'rust']],
   ['CF0076', ['fmt', 'bank.ts']],
 ])('%s refuses %j', async (code, argv) => {
   expect(await run(...argv)).toMatchObject({ status: 2, err: expect.stringContaining(code) });

@@ -64,7 +64,7 @@ beforeEach(() => void freshFolder());
 /** Runs a program, and returns a function that replaces its client by one with another clock. */
 async function deploy(program: string) {
   await start(['run', program, '--folder', 'd'], /address/);
-  const service = JSON.parse((await run('emit', program, '--target', 'service')).out);
+  const service = JSON.parse((await run('emit', program, '--format', 'service')).out);
   const [{ timeOrigin }, { now }] = [performance, Date];
   let client: Client | undefined;
   onTestFinished(() => {

@@ -19,7 +19,7 @@ const files = { peers: 'd/peers.json', credentials: 'd/credentials/clients/clien
 const gatewayFlags = ['--peers', files.peers, '--credentials', 'd/credentials/clients/gateway-1'];
 
 async function emitted(plan: string): Promise<Service> {
-  const { out } = await run('emit', plan, '--target', 'client');
+  const { out } = await run('emit', plan, '--format', 'client');
   const { code } = transformSync(out, { loader: 'ts', format: 'cjs' });
   const module = { exports: {} as { service: Service } };
   new Function('module', code)(module);
@@ -107,7 +107,7 @@ test('the routing vectors of docs/reference/clients.md are right', () => {
 
 test('the emitted module has exact types', soak, async () => {
   const folder = freshFolder();
-  await run('emit', directoryFile, '--target', 'client', '--out', '.');
+  await run('emit', directoryFile, '--format', 'client', '--out', '.');
   writeFileSync(
     'use.ts',
     `import { connect } from 'compart/client';
@@ -184,7 +184,7 @@ test(
     freshFolder();
     const port = await freePort();
     await start(['run', directoryFile, '--folder', 'd', '--http', `${port}`], /v1\/put\n/, 't');
-    await run('emit', directoryFile, '--target', 'service', '--out', '.');
+    await run('emit', directoryFile, '--format', 'service', '--out', '.');
     const names = ['', ...'abcdef', 'é', '😀', '日本', 'x'.repeat(200), '",(1)'];
     for (const name of names) await post(port, 't', 'put', { name, v: `gateway ${name}` });
     // In UTF-16 and in UTF-8, the last two tags have different orders.
@@ -237,21 +237,14 @@ test(
 test('`gateway` serves HTTPS', integration, async () => {
   freshFolder();
   const subject = ['-subj', '/CN=test', '-addext', 'subjectAltName=IP:127.0.0.1'];
-  const out = ['-nodes', '-keyout', 'site.key', '-out', 'site.crt'];
+  const out = ['-nodes', '-keyout', 'tls.key', '-out', 'tls.crt'];
   execFileSync('openssl', ['req', '-x509', '-newkey', 'ed25519', ...subject, ...out]);
   await start(['run', 'kvs.ir', '--folder', 'd'], /address/);
   const port = await freePort();
-  const flags = [
-    '--listen',
-    `127.0.0.1:${port}`,
-    '--tls-cert',
-    'site.crt',
-    '--tls-key',
-    'site.key',
-  ];
+  const flags = ['--listen', `127.0.0.1:${port}`, '--tls', '.'];
   await start(['gateway', 'kvs.ir', ...gatewayFlags, ...flags], /"connected"/, 't');
   const status = await new Promise((resolve, reject) => {
-    const options = { ca: readFileSync('site.crt'), agent: false };
+    const options = { ca: readFileSync('tls.crt'), agent: false };
     get(`https://127.0.0.1:${port}/readyz`, options, (response) =>
       resolve(response.resume().statusCode),
     ).on('error', reject);

@@ -86,7 +86,7 @@ describe('the operations guide on Docker Compose', integration, () => {
     await sandbox.run(`rm -rf local
       echo 'export default class Tally { n = 0; add() { return ++this.n; } }' >tally.ts
       npx optimize tally.ts --log raft --machines 3 --out tally.json; rm tally.ts
-      npx optimize emit tally.json -t compose --image tally:1 --out local
+      npx optimize emit tally.json --format compose --image tally:1 --out local
       npx optimize credentials tally.json --out local/credentials
       echo secret >local/credentials/token
       chown -R 1234:1234 local/credentials; echo COMPART_USER=1234:1234 >local/.env
@@ -107,7 +107,7 @@ describe('the operations guide on Docker Compose', integration, () => {
     // The credentials belong to a user who is neither root nor the user of the image.
     await sandbox.run(`rm -rf local; umask 077
       npx optimize adder.ir --functions twice.mjs --machines 1 --out adder.json
-      npx optimize emit adder.json -t compose --functions twice.mjs --image adder:1 --out local
+      npx optimize emit adder.json --format compose --functions twice.mjs --image adder:1 --out local
       npx optimize credentials adder.json --out local/credentials
       echo secret >local/credentials/token
       chown -R 1234:1234 local/credentials; echo COMPART_USER=1234:1234 >local/.env
@@ -127,7 +127,7 @@ describe('the operations guide on Docker Compose', integration, () => {
     expect(await add(10)).toBe('{"n":22}\n');
     await compose('down');
     writeFileSync(join(sandbox.folder, 'twice.rs'), twiceInRust);
-    await sandbox.run(`npx optimize emit adder.json -t compose --engine dfir \\
+    await sandbox.run(`npx optimize emit adder.json --format compose --engine dfir \\
       --functions twice.mjs --image adder:2 --out local`);
     // The sandbox has no Rust image and no registry. Its `cargo` copies a binary built outside.
     const target = join(engineCache(), 'target');

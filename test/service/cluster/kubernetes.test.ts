@@ -120,7 +120,7 @@ describe('the operations guide on Kubernetes', integration, () => {
     }));
     await sandbox.run(`kubectl cordon sandbox; kubectl create namespace zones
       kubectl create -f - <<<'${nodes.map((node) => JSON.stringify(node)).join('\n')}'
-      npx optimize emit plan.json --target kubernetes --fixed --out zones
+      npx optimize emit plan.json --format kubernetes --fixed --out zones
       kubectl -n zones apply -f zones/manifests/nodes.yaml
       until [ $(kubectl -n zones get pods -o name --field-selector spec.nodeName!= | wc -l) = 18 ]
       do sleep 1; done`);
@@ -144,7 +144,7 @@ describe('the operations guide on Kubernetes', integration, () => {
     );
     await sandbox.run(`kubectl delete statefulsets,pods --all -n zones --force
       npx optimize paxos.ir --machines 3 --cores 4 --out placed.json
-      npx optimize emit placed.json --target kubernetes --out placed
+      npx optimize emit placed.json --format kubernetes --fixed --out placed
       ${labels.join('; ')}
       kubectl create namespace placed; kubectl -n placed apply -f placed/manifests/nodes.yaml`);
     const { plan }: PlanDocument = JSON.parse(await sandbox.run('cat placed.json'));
@@ -160,9 +160,8 @@ describe('the operations guide on Kubernetes', integration, () => {
     expect(scheduled.trim().split('\n').sort()).toEqual(expected.sort());
   });
 
-  test('hands that placement to a controller with --managed', async () => {
-    const emit = 'npx optimize emit placed.json --target kubernetes --managed --out spread';
-    await expect(sandbox.run(`${emit} --fixed`)).rejects.toThrow('the deployment is fixed');
+  test('hands that placement to a controller without --fixed', async () => {
+    const emit = 'npx optimize emit placed.json --format kubernetes --out spread';
     const report = await sandbox.run(emit);
     expect(report).toContain('planned for 3 hosts in 1 zone');
     expect(report).not.toContain('kubectl label');

@@ -1,4 +1,4 @@
-/** `emit --target dfir`, and the errors of `--engine dfir`. Nothing here needs cargo. */
+/** `emit --format dfir`, and the errors of `--engine dfir`. Nothing here needs cargo. */
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -21,7 +21,7 @@ afterEach(() => vi.unstubAllEnvs());
 test('the comments of a flow point to the lines of the plan and of its original', async () => {
   freshFolder();
   await run('voting.ir', '--machines', '6', '--out', 'plan.json', '--no-save');
-  const { status, out } = await run('emit', 'plan.json', '--target', 'dfir', '--out', 'rs');
+  const { status, out } = await run('emit', 'plan.json', '--format', 'dfir', '--out', 'rs');
   expect(status).toBe(0);
   expectOneScreen(out, /rs is a Cargo project with 3 DFIR flows/);
   expect(read('rs/Cargo.lock')).toContain('name = "dfir_rs"');
@@ -31,7 +31,7 @@ test('the comments of a flow point to the lines of the plan and of its original'
   expect(read('rs/voting.plan.ir').split('\n')[Number(planned) - 1]).toContain('vote@');
   expect(shippedSource('voting').text.split('\n')[Number(original) - 1]).toContain('vote@');
 
-  await run('emit', 'voting.ir', '--target', 'dfir', '--out', 'rs');
+  await run('emit', 'voting.ir', '--format', 'dfir', '--out', 'rs');
   expect(existsSync('rs/src/roles/leader/mod.rs')).toBe(true);
   expect(existsSync('rs/src/roles/leader_reply')).toBe(false);
 });
@@ -39,7 +39,7 @@ test('the comments of a flow point to the lines of the plan and of its original'
 test('the draft of the extern functions is kept once it exists', async () => {
   freshFolder();
   writeFileSync('signer.ir', signer);
-  const emit = () => run('emit', 'signer.ir', '--target', 'dfir', '--out', 'rs');
+  const emit = () => run('emit', 'signer.ir', '--format', 'dfir', '--out', 'rs');
   expect((await emit()).out).toContain('implement the extern functions');
   expect(read('rs/src/externs.rs')).toContain('fn stamp(x: i64) -> Result<Text, String>');
   writeFileSync('rs/src/externs.rs', '// mine');
@@ -51,7 +51,7 @@ test('another project is not overwritten', async () => {
   freshFolder();
   mkdirSync('rs');
   writeFileSync('rs/Cargo.toml', '# mine');
-  expect((await run('emit', 'voting.ir', '--target', 'dfir', '--out', 'rs')).status).toBe(2);
+  expect((await run('emit', 'voting.ir', '--format', 'dfir', '--out', 'rs')).status).toBe(2);
   expect([read('rs/Cargo.toml'), existsSync('rs/src')]).toEqual(['# mine', false]);
 });
 

@@ -297,7 +297,7 @@ test('`run` builds the engine, and runs every node on it', integration, async ()
 
 test('the unit tests of the crate pass', integration, async () => {
   freshFolder();
-  expect((await run('emit', 'voting.ir', '--target', 'dfir', '--out', 'project')).status).toBe(0);
+  expect((await run('emit', 'voting.ir', '--format', 'dfir', '--out', 'project')).status).toBe(0);
   // The release profile reuses the compiled dependencies.
   const profile = ['--release', '--config', 'profile.release.package.compart-host.opt-level=0'];
   const target = ['--target-dir', join(engineCache(), 'target')];

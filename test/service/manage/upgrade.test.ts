@@ -155,7 +155,7 @@ test(
       await expect(deployment.apply(robust)).rejects.toThrow('Give --mapping again');
       for (const mappingFrom of [undefined, 'typo']) {
         await expect(deployment.apply(robust, { mapping: 'upgrade', mappingFrom })).rejects.toThrow(
-          '--mapping-from must name',
+          '--mapping NAME@VERSION must name',
         );
       }
       await deployment.apply(robust, { mapping: 'upgrade', mappingFrom: old.release.version });
@@ -292,7 +292,7 @@ test('an apply that is run again converts no fact twice', soak, async () => {
     expect(again.before.owners).toContain(2);
     expect(again.notes).toEqual([expect.stringContaining('the mapping is not used')]);
     await expect(deployment.apply(v3, { ...back, mappingFrom: 'typo' })).rejects.toThrow(
-      '--mapping-from must name',
+      '--mapping NAME@VERSION must name',
     );
     deployment.startController();
     await deployment.apply(v3, back);

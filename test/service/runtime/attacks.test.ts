@@ -182,7 +182,7 @@ async function expectService(...requests: readonly (readonly [number, string])[]
 async function prepareFolder(): Promise<void> {
   freshFolder();
   writeFileSync('relay.ir', text);
-  const ids = ['--client', 'alice=0-9', '--client', 'mallory=10-19'];
+  const ids = ['--identity', 'alice=0-9', '--identity', 'mallory=10-19'];
   for (const out of ['credentials', 'foreign'])
     await run('credentials', 'relay.ir', '--out', out, ...ids);
   const listeners: Listener[] = [];
@@ -316,7 +316,7 @@ function attacks(): void {
         (await page('leader', '/readyz')).includes('503 waiting for half of'),
       );
       expect(await page('leader', '/healthz')).toBe('200 ok\n');
-      void startNode('replica', '--clients', '5000', '--durability', 'each');
+      void startNode('replica', '--client-ids', '5000', '--durability', 'each');
       await untilReady('leader');
       await expectService();
       expect(JSON.parse(readFileSync('replica/node.json', 'utf8'))).toMatchObject({
@@ -387,7 +387,7 @@ describe('bad arguments', () => {
     const { status, err } = await run(
       'credentials',
       'relay.ir',
-      ...texts.flatMap((each) => ['--client', each]),
+      ...texts.flatMap((each) => ['--identity', each]),
     );
     expect([status, err.replace(/\s+/g, ' ')]).toEqual([2, expect.stringContaining(message)]);
   });

@@ -80,14 +80,14 @@ test(
 );
 
 test(
-  '--verbose prints three reasons per finding, and --role prints all with their clauses',
+  '--verbose prints three reasons per finding, and naming a role prints all with their clauses',
   soak,
   async () => {
     freshFolder();
     const all = await run('analyze', 'voting.ir', '--verbose');
     expect(all.out).toContain('`count`; and 2 more');
-    expect(all.out).toContain('--role leader');
-    const { status, out } = await run('analyze', 'voting.ir', '--role', 'leader');
+    expect(all.out).toContain('analyze PROGRAM leader');
+    const { status, out } = await run('analyze', 'voting.ir', 'leader');
     expect(status).toBe(0);
     expect(out.replaceAll(/\s+/g, ' ')).toContain(
       '`tally` aggregates a group of facts with `count` (voting.ir:20)',
@@ -98,7 +98,7 @@ test(
 
 test('an unknown role is an error before the search starts', async () => {
   freshFolder();
-  const { status, out, err } = await run('analyze', 'voting.ir', '--role', 'leadr');
+  const { status, out, err } = await run('analyze', 'voting.ir', 'leadr');
   expect(status).toBe(2);
   expect(out).toBe('');
   expect(err).toContain('did you mean `leader`?');

@@ -131,7 +131,7 @@ test.each([
   [['optimize', 'paxos.ir', '--model', 'fast.json'], /there is no file fast\.json/],
   [['optimize', 'paxos.ir', '--machines', '0'], /--machines got `0`/],
   [['optimize', 'paxos.ir', '--target', 'much'], /--target got `much`/],
-  [['optimize', 'paxos.ir', '--limit-iterations', 'x'], /--limit-iterations got `x`/],
+  [['optimize', 'paxos.ir', '--limit-ms', 'x'], /--limit-ms got `x`/],
   [['optimize', 'paxos.ir', '--functions', 'none.mjs'], /there is no file none\.mjs\n/],
   [['optimize', 'paxos.ir', '--out', 'no/plan.json'], /there is no folder no/],
   [['optimize', 'paxos.ir', '--out', 'folder'], /folder is a directory/],
@@ -139,19 +139,19 @@ test.each([
   [['verify', 'other.json'], /has the schema "compart\/plan@9", expected "compart\/plan@1"/],
   [['sim', 'bare.json'], /bare\.json lacks `version`/],
   [['prove', 'bare.json'], /bare\.json lacks `trace`/],
-  [['emit', 'paxos.ir', '--target', 'ir'], /`emit` takes a plan, and paxos\.ir is a program/],
-  [['emit', 'paxos.ir', '--target', 'ir'], /`emit` takes a plan/],
+  [['emit', 'paxos.ir', '--format', 'ir'], /`emit` takes a plan, and paxos\.ir is a program/],
+  [['emit', 'paxos.ir', '--format', 'ir'], /`emit` takes a plan/],
   [['sim', 'paxos.ir', '--commands', '-3'], /--commands got `-3`/],
-  [['check', 'bare.json'], /`check` takes a program, and bare\.json is JSON\n.*--target ir/],
+  [['check', 'bare.json'], /`check` takes a program, and bare\.json is JSON\n.*--format ir/],
   [['optimize', 'bare.json'], /`optimize` takes a program, and bare\.json is JSON/],
   [['sim', 'list.json'], /list\.json/],
   [['verify', 'list.json'], /list\.json has no schema, expected "compart\/plan@1"/],
-  [['prove', '--rules'], /unknown option `--rules`/],
+  [['prove', '--rules'], /option `--rules <list>` argument missing/],
   [['prove'], /missing required argument `plan`/],
   [['optimize'], /\[CF0019\]: missing required argument `program`\n.*`optimize help optimize`/],
   [['voting.ir', '--machine', '3'], /unknown option `--machine`\n.*did you mean `--machines`\?/],
-  [['emit', 'plan.json'], /required option `-t, --target <target>` not specified/],
-  [['voting.ir', 'x', 'y'], /too many arguments for `optimize`/],
+  [['emit', 'plan.json'], /required option `--format <name>` not specified/],
+  [['voting.ir', 'x', 'y'], /too many arguments/],
   [['help', 'verfy'], /did you mean `verify`\?/],
 ] as const)('%j', async (argv, message) => {
   for (const [name, content] of Object.entries(files)) writeFileSync(name, content);
@@ -165,7 +165,7 @@ test.each([
 });
 
 test('the parameters of a plan cannot be changed', async () => {
-  await run('voting.ir', '--no-save', '--limit-iterations', '1', '--out', 'plan.json');
+  await run('voting.ir', '--no-save', '--rules', 'relay', '--out', 'plan.json');
   const { status, err } = await run('sim', 'plan.json', '--set', 'participants=5');
   expect(status).toBe(2);
   expect(err).toContain('its `participants` cannot be changed');

@@ -39,7 +39,7 @@ test('the built command verifies a plan in worker processes', soak, () => {
 });
 
 test('the built command emits a deployment whose bundle needs no packages', () => {
-  const emit = ['emit', 'latest', '--target', 'kubernetes', '--out'];
+  const emit = ['emit', 'latest', '--format', 'kubernetes', '--out'];
   expect(built(...emit, 'deploy')).toMatch(/^\[ok\] deploy deploys \d nodes and 2 gateways/);
   const argv = [
     'compart/src/tools/cli/main.js',
@@ -51,7 +51,7 @@ test('the built command emits a deployment whose bundle needs no packages', () =
   ];
   const cwd = join(folder, 'deploy/app');
   expect(() => execFileSync(process.execPath, argv, { cwd, stdio: 'pipe' })).toThrow('`none`');
-  expect(() => built(...emit, 'deploy', '--rate', '900M')).toThrow('at most');
+  expect(() => built(...emit, 'deploy', '--target', '900M')).toThrow('at most');
   writeFileSync(join(folder, 'Dockerfile'), '');
   expect(() => built(...emit, '.')).toThrow('Dockerfile exists');
 });

@@ -46,7 +46,7 @@ test('a linearizable history passes, and a violation names the operation that ca
 test('a low work limit gives unknown, and a malformed line is reported by number', async () => {
   freshFolder();
   writeFileSync('good.jsonl', recorded(...written, ['c', 'ok', 'read', 2]));
-  expect((await run('check-history', 'good.jsonl', '--work', '1')).status).toBe(3);
+  expect((await run('check-history', 'good.jsonl', '--states', '1')).status).toBe(3);
   writeFileSync('torn.jsonl', `${recorded(...written)}\n{"process":`);
   const torn = await run('check-history', 'torn.jsonl', '--json');
   expect(torn.status).toBe(2);
@@ -72,7 +72,7 @@ test.each([
   });
 });
 
-test('flags override what is detected, and JSON output keeps large numbers exact', async () => {
+test('--initial sets the first value, and JSON output keeps large numbers exact', async () => {
   freshFolder();
   writeFileSync('h.log', '0 :invoke :read [:k nil]\n0 :ok :read [:k 9007199254740993]\n');
   const check = (...flags: readonly string[]) => run('check-history', 'h.log', ...flags);
@@ -84,11 +84,7 @@ test('flags override what is detected, and JSON output keeps large numbers exact
   });
   expect((await check()).out).toContain('give it with --initial');
   expect((await check('--initial', '9007199254740993')).status).toBe(0);
-  expect((await check('--initial', '[:k 9007199254740993]', '--keys', 'field')).status).toBe(0);
-  expect((await check('--model', 'list-append')).out).toContain('(list-append model)');
-  expect((await check('--format', 'edn')).err).toContain('line 1: not an EDN map');
   expect((await check('--initial', '[1')).status).toBe(2);
-  expect((await check('--model', 'queue')).status).toBe(2);
 });
 
 test('times that step back a little get a warning, and the order of the lines counts', async () => {

@@ -122,7 +122,7 @@ test('a log that overflows in its first run is proved under no assumption', soak
 });
 
 test("a plan's certificate says that its log was not checked", soak, async () => {
-  const { out } = await run('good.ir', '--limit-iterations', '1', '--no-save', '--json');
+  const { out } = await run('good.ir', '--rules', 'relay', '--no-save', '--json');
   expect(JSON.parse(out).certificate.assumptions).toContain(
     'the log solo keeps its contract (not proved)',
   );

@@ -51,7 +51,7 @@ test.each([
   [['voting.ir', '--rules', 'decouple/functonal'], 'did you mean `decouple/functional`?'],
   [['voting.ir', '--cost', 'latencies'], 'did you mean `latency`?'],
   [['sim', 'voting.ir', '--faults', 'los'], 'did you mean `loss`?'],
-  [['emit', 'plan.json', '--target', 'svgg'], 'did you mean `svg`?'],
+  [['emit', 'plan.json', '--format', 'svgg'], 'did you mean `svg`?'],
 ] as const)('%j gets a suggestion', async (argv, suggestion) => {
   const { status, out, err } = await run(...argv);
   expect({ status, out }).toEqual({ status: 2, out: '' });

@@ -58,7 +58,7 @@ test('a damaged program is either processed or rejected with a diagnostic', soak
       expectCleanExit(await run('fmt', '--check', 'program.ir'));
       if (checked.status !== 0) return;
       expectCleanExit(await run('sim', 'program.ir', '--commands', '4'));
-      expectCleanExit(await run('optimize', 'program.ir', '--no-save', '--limit-iterations', '1'));
+      expectCleanExit(await run('optimize', 'program.ir', '--no-save', '--rules', 'relay'));
     }),
     { seed, numRuns: 50 },
   );
@@ -95,8 +95,8 @@ test('a damaged plan is either read or rejected with a diagnostic', soak, async 
       ['trace', 'plan.json', '--declined'],
       ['trace', 'plan.json', '--json'],
       ['sim', 'plan.json', '--commands', '2'],
-      ['emit', 'plan.json', '--target', 'mermaid'],
-      ['emit', 'plan.json', '--target', 'ir'],
+      ['emit', 'plan.json', '--format', 'mermaid'],
+      ['emit', 'plan.json', '--format', 'ir'],
     ),
   });
   await fc.assert(

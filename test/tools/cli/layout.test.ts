@@ -2,7 +2,6 @@
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
 import { runCli } from '../../../src/tools/cli/run-cli.ts';
-import { reflow } from '../../../src/tools/cli/terminal/help-layout.ts';
 import { fitTable, foldTable } from '../../../src/tools/cli/terminal/layout.ts';
 import { styleOf } from '../../../src/tools/cli/terminal/terminal.ts';
 
@@ -40,12 +39,6 @@ test('required columns move closer together before the table overflows', () => {
   expect(line).toBe('req   client -> leader  may be lost');
 });
 
-test('paragraphs are reflowed and examples are kept verbatim', () => {
-  expect(reflow('one two three\nfour\n\n  an example that is long', 9)).toBe(
-    'one two\nthree\nfour\n\n  an example that is long',
-  );
-});
-
 test.each([40, 80])(
   'help fits %i columns, except for usage lines and examples',
   async (columns) => {
@@ -58,7 +51,7 @@ test.each([40, 80])(
       unicode: true,
     };
     for (const command of ['optimize', 'bench', 'run', 'sim', 'trace', 'prove', 'verify']) {
-      await runCli([command, '--help'], { out: stream, err: stream, clock: () => 0 });
+      await runCli([command, '--help', '--all'], { out: stream, err: stream, clock: () => 0 });
     }
     const text = lines.filter((line) => !/^(Usage: | {2}optimize )/.test(line));
     expect(text.length).toBeGreaterThan(100);

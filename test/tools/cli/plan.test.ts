@@ -139,7 +139,7 @@ test(
 );
 
 test('the plan as a program is formatted, checks, runs, and optimizes again', soak, async () => {
-  const emitted = await run('emit', 'plan.json', '--target', 'ir', '--out', 'made');
+  const emitted = await run('emit', 'plan.json', '--format', 'ir', '--out', 'made');
   expect(emitted).toEqual({ status: 0, out: 'made/voting.plan.ir\n', err: '' });
   expect((await run('fmt', '--check', 'made/voting.plan.ir')).status).toBe(0);
   expect((await run('check', 'made/voting.plan.ir')).status).toBe(0);
@@ -148,11 +148,11 @@ test('the plan as a program is formatted, checks, runs, and optimizes again', so
 });
 
 test('emit writes the requested format', async () => {
-  const json = await run('emit', 'plan.json', '--target', 'json');
+  const json = await run('emit', 'plan.json', '--format', 'json');
   expect(json.out).toBe(readFileSync('plan.json', 'utf8'));
-  expect((await run('emit', 'latest', '--target', 'mermaid')).out).toContain('flowchart');
-  expect((await run('emit', 'plan.json', '--target', 'svg')).out).toMatch(/<svg[\s\S]*<\/svg>\s*$/);
-  expect((await run('emit', 'plan.json', '--target', 'kubernetes')).status).toBe(2);
+  expect((await run('emit', 'latest', '--format', 'mermaid')).out).toContain('flowchart');
+  expect((await run('emit', 'plan.json', '--format', 'svg')).out).toMatch(/<svg[\s\S]*<\/svg>\s*$/);
+  expect((await run('emit', 'plan.json', '--format', 'kubernetes')).status).toBe(2);
 });
 
 test('prove finds every obligation again, and writes it for other solvers', async () => {
@@ -230,7 +230,7 @@ test.each(edits)('a plan that was edited by hand is rejected: %s', async (place,
   const commands = [
     ['verify', 'edited.json'],
     ['prove', 'edited.json'],
-    ['emit', 'edited.json', '--target', 'svg'],
+    ['emit', 'edited.json', '--format', 'svg'],
     ['sim', 'edited.json'],
     ['trace', 'edited.json'],
   ];
@@ -245,7 +245,7 @@ test('emit rejects a plan that lacks a clause', async () => {
   const ir = document.ir.replace(/^ {2}reply@.*\n/m, '');
   expect(ir).not.toBe(document.ir);
   writeFileSync('cut.json', JSON.stringify({ ...document, ir }));
-  const { status, err } = await run('emit', 'cut.json', '--target', 'ir');
+  const { status, err } = await run('emit', 'cut.json', '--format', 'ir');
   expect(status).toBe(2);
   expect(err).toContain('no component of `leader` sends `reply`');
 });

@@ -106,7 +106,7 @@ test.each([
 test('an interrupted verify reports the verdict so far', soak, async () => {
   freshFolder();
   const { text } = shippedSource('voting');
-  const argv = ['-', '--no-save', '--out', 'plan.json', '--limit-iterations', '1'];
+  const argv = ['-', '--no-save', '--out', 'plan.json', '--rules', 'relay'];
   await runProcess(argv, { input: text });
   const { status, out, err } = await runProcess(['verify', 'plan.json', '--exhaustive', '--json'], {
     interrupt: { after: 'verifying', signal: 'SIGINT' },

@@ -66,7 +66,7 @@ describe('reports use the names and lines of the program as written', () => {
   });
 
   test('analyze', async () => {
-    const { out } = await run('analyze', accounts, '--tolerate', '1', '--role', 'bank');
+    const { out } = await run('analyze', accounts, '--tolerate', '1', 'bank');
     expect(out).toMatch(/partitioning keys +balance\(account\)/);
     expect(out).not.toMatch(added);
   });

@@ -20,7 +20,7 @@ import { freshFolder, run } from './support.ts';
 
 let plan = '';
 beforeAll(async () => {
-  plan = (await run('voting.ir', '--json', '--no-save', '--limit-iterations', '1')).out;
+  plan = (await run('voting.ir', '--json', '--no-save', '--rules', 'relay')).out;
 });
 
 beforeEach(() => {
@@ -51,7 +51,7 @@ test('`latest` is the newest complete run, with ties broken by modification time
 test('a plan is named by its file, its folder or `latest`', async () => {
   savedAt('20260101T000000Z-ffffff', 900);
   const names = ['latest', runs, join(runs, 'latest'), join(runs, '20260101T000000Z-ffffff')];
-  const emitted = await Promise.all(names.map((name) => run('emit', name, '--target', 'json')));
+  const emitted = await Promise.all(names.map((name) => run('emit', name, '--format', 'json')));
   expect(emitted.map((each) => each.status)).toEqual([0, 2, 0, 0]);
   expect(emitted[0]?.out).toBe(plan);
 });
@@ -66,7 +66,7 @@ test('`latest` is an error without a saved run', async () => {
 
 test('concurrent runs are saved completely under distinct names', soak, async () => {
   const all = await Promise.all(
-    [1, 2, 3].map(() => run('voting.ir', '--machines', '4', '--limit-iterations', '1')),
+    [1, 2, 3].map(() => run('voting.ir', '--machines', '4', '--rules', 'relay')),
   );
   expect(all.map((each) => each.status)).toEqual([0, 0, 0]);
   const names = readdirSync(runs);
@@ -92,7 +92,7 @@ test('--out writes to a named pipe instead of replacing it', async () => {
   reader.stdout.on('data', (data) => {
     read += data;
   });
-  const argv = ['voting.ir', '--no-save', '--limit-iterations', '1', '--out', 'pipe'];
+  const argv = ['voting.ir', '--no-save', '--rules', 'relay', '--out', 'pipe'];
   expect((await run(...argv)).status).toBe(0);
   await new Promise((resolve) => reader.on('close', resolve));
   expect(JSON.parse(read).schema).toBe('compart/plan@1');

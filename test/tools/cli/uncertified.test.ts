@@ -65,10 +65,10 @@ test('--allow-uncertified keeps the step, with a warning', async () => {
 });
 
 test.each([
-  ['emit', '--target', 'ir'],
-  ['emit', '--target', 'client'],
-  ['emit', '--target', 'compose', '--out', 'PLAN.compose'],
-  ['emit', '--target', 'dfir', '--out', 'PLAN.crate'],
+  ['emit', '--format', 'ir'],
+  ['emit', '--format', 'client'],
+  ['emit', '--format', 'compose', '--out', 'PLAN.compose'],
+  ['emit', '--format', 'dfir', '--out', 'PLAN.crate'],
   ['sim', '--commands', '2'],
   ['verify', '--send', 'ask', '--faults', 'none', '--retries', '0', '--seeds', '0'],
 ])('%s %s %s warns of an uncertified or edited plan', async (command, ...flags) => {

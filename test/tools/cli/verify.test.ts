@@ -7,7 +7,7 @@ import { expectOneScreen, freshFolder, run, runProcess } from './support.ts';
 
 beforeAll(async () => {
   freshFolder();
-  const flags = ['--limit-iterations', '1', '--no-save', '--json'];
+  const flags = ['--rules', 'relay', '--no-save', '--json'];
   const { out } = await run('kvs.ir', ...flags);
   const plan = JSON.parse(out);
   const answer = /answer@c\(id, v\) :~ (\w+)\(c, id, k\), cell\(k, _, v\)/;
@@ -37,24 +37,26 @@ test(
   },
 );
 
-test('--only injects just the faults with the given numbers', async () => {
+test('--replay injects just the faults with the given numbers', async () => {
   const figures = async (...flags: readonly string[]): Promise<{ readonly lost: number }> => {
-    const argv = ['sim', 'kvs.ir', '--commands', '20', '--faults', 'loss', '--rates', 'harsh'];
+    const argv = ['sim', 'kvs.ir', '--commands', '20', '--faults', 'loss'];
     return JSON.parse((await run(...argv, ...flags, '--json')).out).figures;
   };
-  const all = await figures();
+  const all = await figures('--replay', 'all');
   expect(all.lost).toBeGreaterThan(2);
-  expect((await figures('--only', 'none')).lost).toBe(0);
-  expect((await figures('--only', '0,1')).lost).toBe(2);
-  expect((await run('sim', 'kvs.ir', '--only', 'x')).status).toBe(2);
-  expect((await run('sim', 'kvs.ir', '--rates', 'wild')).status).toBe(2);
+  expect((await figures('--replay', 'none')).lost).toBe(0);
+  expect((await figures('--replay', '0,1')).lost).toBe(2);
+  expect((await run('sim', 'kvs.ir', '--replay', 'x')).status).toBe(2);
+  expect(
+    (await run('sim', 'kvs.ir', '--replay', 'small:all', '--why', 'cell(_, _, _)')).status,
+  ).toBe(2);
 });
 
 test(
   'flags set the commands and faults of the model check, and the report states them',
   soak,
   async () => {
-    await run('kvs.ir', '--limit-iterations', '1', '--no-save', '--out', 'kvs.json');
+    await run('kvs.ir', '--rules', 'relay', '--no-save', '--out', 'kvs.json');
     const flags = ['verify', 'kvs.json', '--exhaustive', '--seeds', '0', '--commands', '1'];
     const modelCheck = async (...more: readonly string[]) => {
       const { status, out } = await runProcess([...flags, ...more, '--json']);

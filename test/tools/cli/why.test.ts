@@ -50,7 +50,7 @@ test('the JSON of a plan gains only the explanation, with lines of both texts', 
   expect(rest).toEqual(JSON.parse((await run('sim', 'plan.json', '--json')).out));
   const files: Record<string, string> = {
     'quota.ir': JSON.parse(readFileSync('plan.json', 'utf8')).program.text,
-    'quota.plan.ir': (await run('emit', 'plan.json', '--target', 'ir')).out,
+    'quota.plan.ir': (await run('emit', 'plan.json', '--format', 'ir')).out,
   };
   const named = Object.values((provenance[0] as Explanation).clauses).map(({ place, text }) => {
     const [file = '', line] = place.split(':');

@@ -320,7 +320,7 @@ describe('in Chromium', integration, () => {
     const [blocked, frontier] = [poison(plan.blocked), poison(plan.frontier)];
     const program = { ...plan.program, name: '<img src=x onerror=alert(1)>' };
     writeFileSync('hostile.json', JSON.stringify({ ...plan, trace, blocked, frontier, program }));
-    await cli('explore', 'hostile.json', '--with', 'verdict.json', '--out', 'hostile.html');
+    await cli('explore', 'hostile.json', 'verdict.json', '--out', 'hostile.html');
     await open('hostile.html');
     await see(/does not match its certificate/, page.locator('header'));
     for (const view of views) {
@@ -346,7 +346,7 @@ describe('in Chromium', integration, () => {
   test('the Why view explains sample facts offline, and any fact when it is served', async () => {
     const missing = await cli('sim', 'voting.ir', '--why-not', 'reply(900, _)', '--json');
     writeFileSync('missing.json', missing);
-    await cli('explore', 'voting.json', '--with', 'missing.json', '--out', 'why.html');
+    await cli('explore', 'voting.json', 'missing.json', '--out', 'why.html');
     await open('why.html');
     await show('Why');
     await see('no client sent it', region('Explanation'));

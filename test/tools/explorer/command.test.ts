@@ -65,8 +65,8 @@ test('a plan file finds the e-graph of its saved run, and an edit is reported', 
 test.each([
   [['broken.json'], '{"schema": "compart/plan@1"', /broken.json is not .*JSON/],
   [['broken.json'], '{"schema": "compart/plan@1"}', /broken.json.*`program`/],
-  [['plan.json', '--with', 'broken.json'], '{"schema": "other"}', /cannot be shown: its schema/],
-  [['plan.json', '--with', 'broken.json'], '{"schema": "compart/simulation@1"}', /`verdict`/],
+  [['plan.json', 'broken.json'], '{"schema": "other"}', /cannot be shown: its schema/],
+  [['plan.json', 'broken.json'], '{"schema": "compart/simulation@1"}', /`verdict`/],
 ])('explore %j refuses %s and writes nothing', async (argv, text, message) => {
   writeFileSync('broken.json', text);
   const { status, err } = await run('explore', ...argv, '--out', 'never.html');
@@ -76,21 +76,21 @@ test.each([
 
 test.each([
   ['explore', 'plan.json', '--out', './plan.json'],
-  ['sim', 'hostile.ir', '--svg', 'hostile.ir'],
-  ['verify', 'hostile.ir', '--svg', 'hostile.ir'],
+  ['sim', 'hostile.ir', '--out', 'hostile.ir'],
+  ['verify', 'hostile.ir', '--out', 'hostile.ir'],
   ['optimize', 'hostile.ir', '--out', 'hostile.ir'],
 ])('%s does not overwrite %s', async (...argv) => {
   expect(await run(...argv)).toMatchObject({
     status: 2,
-    err: expect.stringMatching(/is an input/),
+    err: expect.stringMatching(/is an input|expected a \.svg file/),
   });
 });
 
 test.each([
   ['sim', '--commands', '2'],
   ['verify', '--seeds', '0', '--workers', '1'],
-])('%s --svg draws the violation, with hostile facts as text', async (command, ...flags) => {
-  expect((await run(command, 'hostile.ir', ...flags, '--svg', 'run.svg')).status).toBe(1);
+])('%s --out draws the violation, with hostile facts as text', async (command, ...flags) => {
+  expect((await run(command, 'hostile.ir', ...flags, '--out', 'run.svg')).status).toBe(1);
   const svg = new DOMParser().parseFromString(readFileSync('run.svg', 'utf8'), 'image/svg+xml');
   const texts = (tag: string) => [...svg.querySelectorAll(tag)].map((each) => each.textContent);
   expect(texts('text')).toEqual(

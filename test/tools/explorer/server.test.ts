@@ -59,7 +59,7 @@ test('a job cannot read a file, pass other flags or run another command', async 
     job('sim', `import "${join(folder, 'secret.ir')}"`),
     job('sim', `import "b.ir"\n// #file b.ir\nimport "../../secret.ir"`),
     job('sim', hostileProgram, { functions: 'evil.mjs' }),
-    job('sim', hostileProgram, { seed: '0 --svg x' }),
+    job('sim', hostileProgram, { seed: '0 --out x' }),
     job('run', hostileProgram),
   ]) {
     const response = await call('/jobs?!', {}, body);

@@ -24,7 +24,7 @@ export interface Client {
 
 /** Starts and initializes the server. `main` is the compiled entry point of the command line. */
 export async function startServer(main: string, folder: string): Promise<Client> {
-  const argv = [main, 'lsp', '--stdio', `--clientProcessId=${process.pid}`];
+  const argv = [main, 'lsp', '--stdio'];
   const child = spawn(process.execPath, argv, { stdio: ['pipe', 'pipe', 'inherit'] });
   const connection = lsp.createMessageConnection(child.stdout, child.stdin);
   const waiting = new Map<string, (found: lsp.Diagnostic[]) => void>();
@@ -34,7 +34,7 @@ export async function startServer(main: string, folder: string): Promise<Client>
   connection.onClose(() => connection.dispose());
   connection.listen();
   const rootUri = pathToFileURL(folder).href;
-  await connection.sendRequest('initialize', { processId: null, rootUri, capabilities: {} });
+  await connection.sendRequest('initialize', { processId: process.pid, rootUri, capabilities: {} });
   let version = 0;
   const diagnostics: Client['diagnostics'] = (uri) => new Promise((done) => waiting.set(uri, done));
   const notify = (method: string, uri: string, document: object, more: object = {}) => {

@@ -7,9 +7,7 @@
 import { type ClientValue, isMap, parseNumber, printClientValue, setOf } from './value.ts';
 
 /** The names that `--format` accepts. */
-export const historyFormats = ['json', 'edn', 'log'] as const;
-
-export type HistoryFormat = (typeof historyFormats)[number];
+export type HistoryFormat = 'json' | 'edn' | 'log';
 
 /** One top-level value of a history, and the 1-based line on which it starts. */
 export interface Entry {

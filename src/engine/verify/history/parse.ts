@@ -1,7 +1,6 @@
 /**
  * Parses recorded client histories, as Jepsen and `bench` write them
- * (docs/explanations/testing.md#client-histories). It detects the format, the place of the keys and the model,
- * unless the caller names them.
+ * (docs/explanations/testing.md#client-histories). It detects the format, the place of the keys and the model.
  */
 import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { ok, type Result } from '../../../base/result.ts';
@@ -16,16 +15,6 @@ import {
 } from './notation.ts';
 import { type ClientValue, isList, isMap, nameOf, printClientValue } from './value.ts';
 
-/** A key is in the field `key`, or each value is a `[key value]` tuple of `jepsen.independent`. */
-export const keyLayouts = ['field', 'tuple'] as const;
-
-/** A setting that is absent or null is detected. */
-export interface HistorySettings {
-  readonly format?: HistoryFormat | null;
-  readonly keys?: (typeof keyLayouts)[number] | null;
-  readonly model?: ModelName | null;
-}
-
 export interface ParsedHistory {
   /** The events of clients. Those of the fault injector are left out. */
   readonly events: readonly ClientEvent[];
@@ -38,21 +27,19 @@ export interface ParsedHistory {
 }
 
 /** Parses a history. Returns an error for the first malformed entry. */
-export function parseClientHistory(
-  text: string,
-  settings: HistorySettings = {},
-): Result<ParsedHistory, readonly Diagnostic[]> {
+export function parseClientHistory(text: string): Result<ParsedHistory, readonly Diagnostic[]> {
   try {
-    const format = settings.format ?? detectFormat(text);
+    const format = detectFormat(text);
     const records = Array.from(entriesOf(text, format), (entry) => recordOf(entry, format)).filter(
       (record) => record !== null,
     );
-    const isTuple = (settings.keys ?? detectKeyLayout(records)) === 'tuple';
+    const isTuple = hasKeyTuples(records);
     const events = records.map((record) => eventOf(record, isTuple));
     const lines = records.map(({ line }) => line);
-    const model = settings.model ?? detectModel(events, records);
-    for (const [at, event] of events.entries()) {
-      if (event.type === 'invoke') checkAppends(actionsOf(event), model, lines[at] ?? 0);
+    const model = detectModel(events, records);
+    const nil = events.findIndex(appendsNil);
+    if (model === 'string-append' && nil >= 0) {
+      throw badField(lines[nil] ?? 0, 'the appended value', null, 'a string');
     }
     return ok({ events, lines, format, model, unsortedLine: firstUnsorted(records) });
   } catch (thrown) {
@@ -150,10 +137,12 @@ function isPair(value: ClientValue): value is readonly [ClientValue, ClientValue
 }
 
 /**
+ * Detects whether each value is a `[key value]` tuple of `jepsen.independent`.
+ *
  * A register may hold pairs, so pairs alone do not show tuples. Only a read of `[key nil]` or a cas
  * of `[key [old new]]` does.
  */
-function detectKeyLayout(records: readonly ClientRecord[]): HistorySettings['keys'] {
+function hasKeyTuples(records: readonly ClientRecord[]): boolean {
   const calls = records.filter(({ type }) => type === 'invoke');
   const isEvidence = ({ f, value }: ClientRecord): boolean => {
     if (!isPair(value)) return false;
@@ -162,7 +151,7 @@ function detectKeyLayout(records: readonly ClientRecord[]): HistorySettings['key
     return (f === 'cas' || f === 'txn') && key !== null && !isList(key) && isList(argument);
   };
   const arePairs = calls.every(({ key, value }) => key === null && isPair(value));
-  return arePairs && calls.some(isEvidence) ? 'tuple' : 'field';
+  return arePairs && calls.some(isEvidence);
 }
 
 function eventOf(record: ClientRecord, isTuple: boolean): ClientEvent {
@@ -172,7 +161,7 @@ function eventOf(record: ClientRecord, isTuple: boolean): ClientEvent {
   const hasResult = type === 'ok' && (f === 'read' || f === 'txn');
   if (type !== 'invoke' && !hasResult) return { process, type, f, key, value: null };
   if (isTuple) {
-    if (!isPair(value)) throw badField(line, '`value`', value, '[key value]; see --keys');
+    if (!isPair(value)) throw badField(line, '`value`', value, '[key value]');
     [key, value] = value;
   }
   if (f !== 'txn') return { process, type, ...actionOf(f, key, value, line) };
@@ -206,14 +195,11 @@ function detectModel(events: readonly ClientEvent[], records: readonly ClientRec
   return isText && hasResult('') && !hasResult(null) ? 'string-append' : 'register';
 }
 
-function checkAppends(actions: readonly Action[], model: ModelName, line: number): void {
-  for (const { f, value } of actions) {
-    if (f !== 'append' || model === 'list-append') continue;
-    if (model === 'register') {
-      throw new MalformedHistory(line, 'a register has no `append`: choose another --model');
-    }
-    if (typeof value !== 'string') throw badField(line, 'the appended value', value, 'a string');
-  }
+function appendsNil(event: ClientEvent): boolean {
+  return (
+    event.type === 'invoke' &&
+    actionsOf(event).some(({ f, value }) => f === 'append' && value === null)
+  );
 }
 
 function badField(

@@ -51,13 +51,13 @@ export function randomCounterexample(programs: Programs, finding: RandomFinding)
 /** Returns the flags of `sim` that reproduce the run. */
 function replayFlags(run: RandomRun): readonly string[] {
   const { seed, commands, clients, faults, keptFaults } = run;
+  const kept = keptFaults === null ? 'all' : keptFaults.join(',') || 'none';
   return [
     ...['--seed', String(seed), '--commands', String(commands)],
     ...(clients === null ? [] : ['--clients', String(clients)]),
-    ...['--keys', String(hotKeys), '--rates', 'harsh'],
-    ...(run.shrinks ? ['--shrink'] : []),
+    ...['--keys', String(hotKeys)],
     ...['--faults', faults.join(',') || 'none'],
-    ...(keptFaults === null ? [] : ['--only', keptFaults.join(',') || 'none']),
+    ...['--replay', run.shrinks ? `small:${kept}` : kept],
   ];
 }
 

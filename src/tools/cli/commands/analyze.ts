@@ -25,7 +25,6 @@ import { watchInterrupts } from '../terminal/interrupt.ts';
 
 export interface AnalyzeFlags {
   readonly set: readonly string[];
-  readonly role?: string;
   readonly verbose: boolean;
   readonly json: boolean;
 }
@@ -33,6 +32,7 @@ export interface AnalyzeFlags {
 export async function analyzeCommand(
   { terminal, replication }: Context,
   file: string,
+  wantedRole: string | undefined,
   flags: AnalyzeFlags,
 ): Promise<ExitStatus> {
   const fail = (failure: Failure): ExitStatus => reportFailure(terminal, failure, flags.json);
@@ -47,7 +47,7 @@ export async function analyzeCommand(
   const { program, spans, written, writtenSpans, warnings } = loaded.value;
   showDiagnostics(terminal.err, warnings, source);
   const roleNames = program.roles.filter(({ external }) => !external).map(({ name }) => name);
-  const roleName = optional(flags.role, (name) => oneOf('role', name, roleNames));
+  const roleName = optional(wantedRole, (name) => oneOf('role', name, roleNames));
   if (roleName.kind === 'err') return fail(inputError(...roleName.error));
 
   const { out } = terminal;
@@ -59,7 +59,7 @@ export async function analyzeCommand(
   const names = { columnsOf: columnsIn(subject), locate };
   const view = { file, names, verbose: flags.verbose, isExpanded: subject !== written };
   const interrupt = watchInterrupts(terminal, null, 'reporting the results so far');
-  const isSummary = !flags.json && flags.role === undefined;
+  const isSummary = !flags.json && wantedRole === undefined;
   const writtenView = { ...view, names: { columnsOf: columnsIn(written), locate: locateWritten } };
   const verdicts = isSummary ? consistencyLines(consistency(written), writtenView, out) : [];
   if (isSummary) out.write(textOf(verdicts));

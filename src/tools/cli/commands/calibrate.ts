@@ -29,7 +29,7 @@ import { Countdown, localHost } from '../terminal/measurement-host.ts';
 import type { Stream } from '../terminal/terminal.ts';
 
 export interface CalibrateFlags {
-  readonly engine: string;
+  readonly engine?: string;
   readonly out: string;
   readonly repeats: string;
 }

@@ -17,32 +17,23 @@ import {
   countKeys,
   type LinearizabilityVerdict,
 } from '../../../engine/verify/history/linearizability.ts';
-import { modelNames } from '../../../engine/verify/history/model.ts';
 import {
   type HistoryFormat,
-  historyFormats,
   MalformedHistory,
   parseValue,
 } from '../../../engine/verify/history/notation.ts';
-import {
-  keyLayouts,
-  type ParsedHistory,
-  parseClientHistory,
-} from '../../../engine/verify/history/parse.ts';
+import { type ParsedHistory, parseClientHistory } from '../../../engine/verify/history/parse.ts';
 import { type ClientValue, printClientValue } from '../../../engine/verify/history/value.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { inputError, reportFailure } from '../failure.ts';
 import { readText } from '../input/files.ts';
-import { badValue, oneOf, optional, type Parsed, readInteger } from '../options/values.ts';
+import { badValue, optional, type Parsed, readInteger } from '../options/values.ts';
 import { wrap } from '../terminal/layout.ts';
 
 export interface CheckHistoryFlags {
-  readonly format?: string;
-  readonly model?: string;
-  readonly keys?: string;
   readonly initial?: string;
-  readonly work: string;
+  readonly states: string;
   readonly json: boolean;
 }
 
@@ -82,16 +73,9 @@ interface View {
 }
 
 function check(text: string, flags: CheckHistoryFlags): Parsed<View> {
-  const work = readInteger('--work', flags.work, 1, 1_000_000_000_000);
+  const work = readInteger('--states', flags.states, 1, 1_000_000_000_000);
   if (work.kind === 'err') return work;
-  const format = optional(flags.format, (name) => oneOf('format', name, historyFormats));
-  if (format.kind === 'err') return format;
-  const model = optional(flags.model, (name) => oneOf('model', name, modelNames));
-  if (model.kind === 'err') return model;
-  const keys = optional(flags.keys, (name) => oneOf('key layout', name, keyLayouts));
-  if (keys.kind === 'err') return keys;
-  const settings = { format: format.value, model: model.value, keys: keys.value };
-  const parsed = parseClientHistory(text, settings);
+  const parsed = parseClientHistory(text);
   if (parsed.kind === 'err') return parsed;
   const history = parsed.value;
   if (history.events.length === 0) {
@@ -150,7 +134,7 @@ function reportLines(file: string, view: View, columns: number): readonly string
   }
   const subject = `the operations${verdict.key === null ? '' : ` on key ${valueText(verdict.key)}`}`;
   if (verdict.kind === 'unknown') {
-    const limit = `${grouped(verdict.workMax)} steps (--work)`;
+    const limit = `${grouped(verdict.workMax)} states (--states)`;
     return [`${file}: unknown: ${subject} are not decided within ${limit}`];
   }
   const { ordered, stuck } = verdict;

@@ -1,4 +1,4 @@
-/** `optimize emit PLAN --target kubernetes|compose`: writes a folder that builds and deploys a plan. */
+/** `optimize emit PLAN --format kubernetes|compose`: writes a folder that builds and deploys a plan. */
 
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, extname, join } from 'node:path';
@@ -52,28 +52,26 @@ import {
 import { field, nameList, reportStream, textOf, verdictLines } from '../report/common.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { describePlan } from './emit-dfir.ts';
-import { readAutoscaling } from './manage/autoscale.ts';
+import { type AutoscaleFlags, readAutoscaling } from './manage/autoscale.ts';
 import type { ControllerFile } from './manage/controller.ts';
-import type { AutoscaleFlags } from './manage/options.ts';
 
-export type DeploymentTarget = 'kubernetes' | 'compose';
+export type DeploymentFormat = 'kubernetes' | 'compose';
 
 export interface DeploymentFlags extends AutoscaleFlags {
   readonly fixed?: boolean;
-  readonly managed?: boolean;
   readonly out?: string;
   readonly image?: string;
   readonly engine?: string;
   readonly functions?: string;
   readonly waitForPeers?: boolean;
   readonly namespace?: string;
-  readonly rate?: string;
+  readonly target?: string;
   readonly storage?: string;
 }
 
-/** The flags that each target takes besides `--out`. */
+/** The flags that each format takes besides `--out`. */
 export const deploymentFlags: Readonly<
-  Record<DeploymentTarget, readonly (keyof DeploymentFlags)[]>
+  Record<DeploymentFormat, readonly (keyof DeploymentFlags)[]>
 > = {
   kubernetes: [
     'image',
@@ -81,13 +79,11 @@ export const deploymentFlags: Readonly<
     'functions',
     'waitForPeers',
     'namespace',
-    'rate',
+    'target',
     'storage',
     'fixed',
-    'managed',
     'autoscale',
     'machines',
-    'utilization',
     'model',
   ],
   compose: ['image', 'engine', 'functions', 'waitForPeers'],
@@ -99,7 +95,7 @@ const CONTROLLER_FILE = 'app/controller.json';
 
 /** Writes the folder, and returns the report. */
 export async function emitDeployment(
-  target: DeploymentTarget,
+  format: DeploymentFormat,
   plan: LoadedPlan,
   flags: DeploymentFlags,
   stream: Stream,
@@ -107,7 +103,7 @@ export async function emitDeployment(
   const { document, program } = plan;
   const { out } = flags;
   if (out === undefined) {
-    return err(inputError(commandMessages.report('CF0040', undefined, { target })));
+    return err(inputError(commandMessages.report('CF0040', undefined, { format })));
   }
   const settings = await readSettings(flags, plan);
   if (settings.kind === 'err') return err(inputError(...settings.error));
@@ -121,23 +117,14 @@ export async function emitDeployment(
   }
   const functionsFile =
     flags.functions === undefined ? null : `functions${extname(flags.functions)}`;
-  const first = whyEmittedFixed(target, plan, flags) ?? (await targetOf(plan, {}));
-  if (flags.managed && typeof first === 'string') {
-    const problem = `the deployment is fixed, because ${first}`;
-    return err(
-      inputError(
-        commandMessages.report('CF0090', undefined, { what: '--managed', problem, help: [] }),
-      ),
-    );
-  }
+  const first = whyEmittedFixed(format, flags) ?? (await targetOf(plan, {}));
   const autoscaling = await readAutoscaling(flags, first);
   if (autoscaling.kind === 'err') return autoscaling;
-  const { autoscale, machines, utilization, model } = flags;
+  const { autoscale, machines, model } = flags;
   const modelFile = model !== undefined && exists(model) ? model : null;
   const scaling = {
     autoscale,
     machines,
-    utilization,
     model: modelFile ? 'model.json' : model,
     functions: functionsFile ?? undefined,
   };
@@ -152,7 +139,7 @@ export async function emitDeployment(
   const name = dnsLabel(document.program.name);
   // The names of the bundle's chunks contain their hashes, so a new image gets a new tag.
   const contents = [
-    target,
+    format,
     app,
     typeof first === 'string' || [scaling, sizes, flags.waitForPeers],
     readdirSync(bundle, { recursive: true }).sort(),
@@ -170,7 +157,7 @@ export async function emitDeployment(
   });
   const user = `${process.getuid?.() ?? USER_ID}:${process.getgid?.() ?? USER_ID}`;
   const fixedFiles = () =>
-    target === 'compose' ? composeFiles(deployment, user) : kubernetesFiles(deployment, sizes);
+    format === 'compose' ? composeFiles(deployment, user) : kubernetesFiles(deployment, sizes);
   const written = writeFolder(out, bundle, {
     ...app,
     ...imageFiles(collectorFlags, isCompiled ? rustVersionMin : null),
@@ -179,20 +166,15 @@ export async function emitDeployment(
       : controlledFiles(deployment, sizes, { first, autoscale: scaling })),
   });
   if (written.kind === 'err') return written;
-  const sizedFor = target === 'compose' ? null : sizes.rate;
+  const sizedFor = format === 'compose' ? null : sizes.rate;
   return ok(report(deployment, { out, plan: plan.file, sizedFor, first }, reportStream(stream)));
 }
 
-function whyEmittedFixed(
-  target: DeploymentTarget,
-  plan: LoadedPlan,
-  flags: DeploymentFlags,
-): string | null {
+function whyEmittedFixed(format: DeploymentFormat, flags: DeploymentFlags): string | null {
   if (flags.fixed) return '--fixed says so';
-  if (target === 'compose') return 'Compose has no controller';
+  if (format === 'compose') return 'Compose has no controller';
   if (flags.engine === 'dfir') return 'it runs on the DFIR engine';
-  if (plan.document.plan.placement === undefined || flags.managed || flags.autoscale) return null;
-  return 'its pods select numbered machines; with --managed, Kubernetes spreads them instead';
+  return null;
 }
 
 function controlledFiles(
@@ -230,9 +212,13 @@ async function readSettings(flags: DeploymentFlags, { document, program }: Loade
     optional(text, (given) => (pattern.test(given) ? ok(given) : badValue(flag, given, expected)));
   const { throughput } = document.plan.predicted;
   const readReachable = (text: string): Parsed<number> => {
-    const read = readRate('--rate', text);
+    const read = readRate('--target', text);
     if (read.kind === 'err' || read.value <= throughput) return read;
-    return badValue('--rate', text, `at most the predicted throughput of ${rateText(throughput)}`);
+    return badValue(
+      '--target',
+      text,
+      `at most the predicted throughput of ${rateText(throughput)}`,
+    );
   };
   const parsed = allParsed({
     image: matching(
@@ -249,7 +235,7 @@ async function readSettings(flags: DeploymentFlags, { document, program }: Loade
     ),
     storage: matching('--storage', flags.storage, /^[1-9]\d*[MGT]i?$/, 'a size, such as `10Gi`'),
     engine: optional(flags.engine, readEngine),
-    rate: optional(flags.rate, readReachable),
+    rate: optional(flags.target, readReachable),
     functions: await readFunctionsFlag(flags.functions),
   });
   if (parsed.kind === 'err') return parsed;
@@ -341,7 +327,7 @@ function report(
   const platform = sizedFor === null ? 'Docker Compose' : 'Kubernetes';
   const lines = [...verdictLines('ok', 'good', `${verdict} on ${platform}.`, stream)];
   if (sizedFor !== null) {
-    const text = `predicted CPU time at ${rateText(sizedFor)}; see --rate`;
+    const text = `predicted CPU time at ${rateText(sizedFor)}; see --target`;
     lines.push(...field('Requests', [text], columns));
   }
   if (typeof first !== 'string') next.push(`${join(out, 'admin.sh')} status`);

@@ -1,4 +1,4 @@
-/** `optimize emit PLAN|PROGRAM --target dfir`: writes a Cargo project (docs/reference/dfir.md). */
+/** `optimize emit PLAN|PROGRAM --format dfir`: writes a Cargo project (docs/reference/dfir.md). */
 
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -93,7 +93,7 @@ async function writeProject(
   { out, functions }: DfirFlags,
 ): Promise<Result<string, Failure>> {
   if (out === undefined)
-    return err(inputError(commandMessages.report('CF0040', undefined, { target: 'dfir' })));
+    return err(inputError(commandMessages.report('CF0040', undefined, { format: 'dfir' })));
   const described = await readDescribed(context, file);
   if (described.kind === 'err') return described;
   const { program, original } = described.value.lineage;

@@ -1,4 +1,4 @@
-/** `optimize emit PLAN --target T`: writes a plan as a program, a diagram or a deployment. */
+/** `optimize emit PLAN --format NAME`: writes a plan as a program, a diagram or a deployment. */
 
 import { join } from 'node:path';
 import { match } from 'ts-pattern';
@@ -24,17 +24,17 @@ import { type DeploymentFlags, deploymentFlags, emitDeployment } from './emit-de
 import { emitDfir } from './emit-dfir.ts';
 
 export interface EmitFlags extends DeploymentFlags {
-  readonly target: string;
+  readonly format: string;
 }
 
-const targets = ['ir', 'json', 'dot', 'mermaid', 'svg', 'client', 'service'] as const;
-type Target = (typeof targets)[number];
-const allTargets = [...targets, 'kubernetes', 'compose', 'dfir'] as const;
+const formats = ['ir', 'json', 'dot', 'mermaid', 'svg', 'client', 'service'] as const;
+type Format = (typeof formats)[number];
+const allFormats = [...formats, 'kubernetes', 'compose', 'dfir'] as const;
 
-/** Targets whose names are reserved but which are not implemented yet. */
-const plannedTargets = ['hydroscope'];
+/** Formats whose names are reserved but which are not implemented yet. */
+const plannedFormats = ['hydroscope'];
 
-const extensions: Readonly<Record<Target, string>> = {
+const extensions: Readonly<Record<Format, string>> = {
   ir: 'plan.ir',
   json: 'plan.json',
   dot: 'plan.dot',
@@ -50,40 +50,40 @@ export async function emitCommand(
   flags: EmitFlags,
 ): Promise<ExitStatus> {
   const { terminal } = context;
-  const target = allTargets.find((each) => each === flags.target);
-  if (target === undefined)
-    return reportFailure(terminal, inputError(...unknownTarget(flags.target)), false);
-  const isDeployment = target === 'kubernetes' || target === 'compose';
+  const format = allFormats.find((each) => each === flags.format);
+  if (format === undefined)
+    return reportFailure(terminal, inputError(...unknownFormat(flags.format)), false);
+  const isDeployment = format === 'kubernetes' || format === 'compose';
   const accepts = (flag: keyof DeploymentFlags): boolean =>
     isDeployment
-      ? deploymentFlags[target].includes(flag)
-      : target === 'dfir' && flag === 'functions';
-  // Kubernetes takes every flag that any target takes.
+      ? deploymentFlags[format].includes(flag)
+      : format === 'dfir' && flag === 'functions';
+  // Kubernetes takes every flag that any format takes.
   const stray = deploymentFlags.kubernetes
-    .filter((flag) => flags[flag] !== undefined && !accepts(flag))
+    .filter((flag) => flags[flag] && !accepts(flag))
     .map((key) => `--${key.replace(/[A-Z]/g, '-$&').toLowerCase()}`)
-    .map((flag) => commandMessages.report('CF0041', undefined, { flag, target }));
+    .map((flag) => commandMessages.report('CF0041', undefined, { flag, format }));
   if (stray.length > 0) return reportFailure(terminal, inputError(...stray), false);
-  if (target === 'dfir') return emitDfir(context, file, flags);
-  if (target === 'client' || target === 'service') {
+  if (format === 'dfir') return emitDfir(context, file, flags);
+  if (format === 'client' || format === 'service') {
     // A program can be deployed as it is, so its clients need no plan.
     const read = await readWithTypes(context, file, {});
     if (read.kind === 'err') return reportFailure(terminal, read.error, false);
     const service = describeService(read.value.program, read.value.types);
-    const text = target === 'client' ? printClient(service) : printService(service);
-    return deliver(context, flags, `${service.name}.${extensions[target]}`, text);
+    const text = format === 'client' ? printClient(service) : printService(service);
+    return deliver(context, flags, `${service.name}.${extensions[format]}`, text);
   }
   const plan = await readPlanOnly(file, 'emit', context.replication);
   if (plan.kind === 'err') return reportFailure(terminal, plan.error, false);
   warnIfUncertified(terminal, plan.value.document);
   if (isDeployment) {
-    const report = await emitDeployment(target, plan.value, flags, terminal.out);
+    const report = await emitDeployment(format, plan.value, flags, terminal.out);
     if (report.kind === 'err') return reportFailure(terminal, report.error, false);
     terminal.out.write(report.value);
     return EXIT.yes;
   }
-  const name = `${plan.value.document.program.name}.${extensions[target]}`;
-  return deliver(context, flags, name, await render(target, plan.value));
+  const name = `${plan.value.document.program.name}.${extensions[format]}`;
+  return deliver(context, flags, name, await render(format, plan.value));
 }
 
 /** Writes the text to stdout, or to the file `name` in the folder of `--out`. */
@@ -105,11 +105,11 @@ function deliver({ terminal }: Context, flags: EmitFlags, name: string, text: st
 }
 
 async function render(
-  target: Exclude<Target, 'client' | 'service'>,
+  format: Exclude<Format, 'client' | 'service'>,
   { document, original, program }: LoadedPlan,
 ): Promise<string> {
   const diagram = diagramOf(document, original, program);
-  return match(target)
+  return match(format)
     .with('ir', () => document.ir)
     .with('json', () => writePlan(document))
     .with('dot', () => printDot(diagram))
@@ -118,10 +118,10 @@ async function render(
     .exhaustive();
 }
 
-function unknownTarget(name: string): readonly ReturnType<typeof commandMessages.report>[] {
-  if (plannedTargets.includes(name)) {
-    return [commandMessages.report('CF0014', undefined, { kind: 'the target', target: name })];
+function unknownFormat(name: string): readonly ReturnType<typeof commandMessages.report>[] {
+  if (plannedFormats.includes(name)) {
+    return [commandMessages.report('CF0014', undefined, { format: name })];
   }
-  const unknown = unknownName('target', name, allTargets);
+  const unknown = unknownName('format', name, allFormats);
   return unknown.kind === 'err' ? unknown.error : [];
 }

@@ -21,7 +21,7 @@ import type { Stream } from '../terminal/terminal.ts';
 export interface MigrateFlags {
   readonly from: string;
   readonly to: string;
-  readonly clients: string;
+  readonly clientIds: string;
   readonly set: readonly string[];
   readonly functions?: string;
   readonly json: boolean;
@@ -41,7 +41,7 @@ export async function migrateCommand(
     printError(terminal, message, json);
     return EXIT[kind];
   };
-  const clients = readInteger('--clients', flags.clients, 1, 10_000_000);
+  const clients = readInteger('--client-ids', flags.clientIds, 1, 10_000_000);
   if (clients.kind === 'err') return fail(inputError(...clients.error));
   const functions = await readFunctionsFlag(flags.functions);
   if (functions.kind === 'err') return fail(inputError(...functions.error));

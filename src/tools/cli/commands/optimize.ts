@@ -9,18 +9,17 @@ import { explorerDocument, sampleRun } from '../../explorer/assemble.ts';
 import { pageText } from '../../explorer/html.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
-import { inputError, reportFailure } from '../failure.ts';
+import { reportFailure } from '../failure.ts';
 import { checkWritable, noteShipped, writeAtomically } from '../input/files.ts';
+import { runRequestedJob } from '../input/obtain-plan.ts';
 import { readProgramText } from '../input/program-text.ts';
 import { saveRun } from '../input/saved-runs.ts';
-import { commandMessages } from '../messages.ts';
-import { type JobResult, runJob } from '../optimizer-job.ts';
+import type { JobResult } from '../optimizer-job.ts';
 import { type JobFlags, readJob } from '../options/optimizer.ts';
 import { optimizeReport, planName } from '../report/optimize-report.ts';
 
 export interface OptimizeFlags extends JobFlags {
   readonly out?: string;
-  readonly measure: boolean;
   readonly save: boolean;
   readonly verbose: boolean;
   readonly json: boolean;
@@ -34,12 +33,6 @@ export async function optimizeCommand(
   const { terminal } = context;
   const job = await readJob(flags);
   if (job.kind === 'err') return reportFailure(terminal, job.error, flags.json);
-  const { objective, target } = job.value;
-  if (flags.measure && (objective !== 'throughput' || target !== null)) {
-    const flag = target === null ? `--cost ${objective}` : '--target';
-    const problem = commandMessages.report('CF0044', undefined, { flag });
-    return reportFailure(terminal, inputError(problem), flags.json);
-  }
   const text = await readProgramText(file, 'optimize', context.replication);
   if (text.kind === 'err') return reportFailure(terminal, text.error, flags.json);
   if (text.value.isShipped) noteShipped(terminal, file);
@@ -47,9 +40,7 @@ export async function optimizeCommand(
     const writable = checkWritable(flags.out, file);
     if (writable.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
   }
-  // The runtime is loaded only if it is needed.
-  const run = flags.measure ? (await import('../measured-job.ts')).runMeasuredJob : runJob;
-  const finished = await run(context, text.value, job.value, flags.functions);
+  const finished = await runRequestedJob(context, text.value, job.value, flags);
   if (finished.kind === 'err') return reportFailure(terminal, finished.error, flags.json);
   return writeResults(context, file, flags, finished.value, job.value.functions);
 }

@@ -59,7 +59,8 @@ export async function proveCommand(
   if (input.kind === 'err') return fail(input.error);
   // A file that holds only logs has no plan worth certifying.
   const isLog = input.value.kind === 'program' && hasOnlyLogs(input.value.source);
-  const prove = flags.invariants || isLog ? proveInvariants : provePlan;
+  const isDeclared = flags.invariants || flags.contract !== undefined || isLog;
+  const prove = isDeclared ? proveInvariants : provePlan;
   const result = await prove(context, file, input.value, flags);
   if (result.kind === 'err') return fail(result.error);
   const { proofs, report, interrupted } = result.value;

@@ -34,11 +34,12 @@ import { checkWritable } from '../input/files.ts';
 import { readDeployable, selectContract } from '../input/read-program.ts';
 import {
   allParsed,
+  badValue,
   optional,
   type Parsed,
+  readDiagramPath,
   readFunctionsFlag,
   readInteger,
-  readNumbers,
   readSettings,
   unknownName,
 } from '../options/values.ts';
@@ -53,9 +54,7 @@ export interface SimFlags {
   readonly commands: string;
   readonly keys?: string;
   readonly limitTicks?: string;
-  readonly rates: string;
-  readonly shrink?: true;
-  readonly only?: string;
+  readonly replay?: string;
   readonly set: readonly string[];
   readonly contract?: string;
   readonly functions?: string;
@@ -64,7 +63,7 @@ export interface SimFlags {
   readonly why: readonly string[];
   readonly whyNot: readonly string[];
   readonly verbose: boolean;
-  readonly svg?: string;
+  readonly out?: string;
   readonly json: boolean;
 }
 
@@ -87,16 +86,16 @@ export async function simCommand(
     clients: optional(flags.clients, (text) => readInteger('--clients', text, 1, 10_000)),
     keys: optional(flags.keys, (text) => readInteger('--keys', text, 1, 1_000_000)),
     limitTicks: optional(flags.limitTicks, (text) => readInteger('--limit-ticks', text, 1)),
-    rates: readRates(flags.rates),
-    only: readNumbers('--only', flags.only),
+    replay: readReplay(flags),
     set: readSettings(flags.set),
+    out: optional(flags.out, readDiagramPath),
     functions: await readFunctionsFlag(flags.functions),
   });
   if (parsed.kind === 'err')
     return reportFailure(terminal, inputError(...parsed.error), flags.json);
-  const { seed, faults, commands, clients, keys, limitTicks, rates, only, set, functions } =
+  const { seed, faults, commands, clients, keys, limitTicks, replay, set, functions } =
     parsed.value;
-  const writable = flags.svg === undefined ? null : checkWritable(flags.svg, file);
+  const writable = flags.out === undefined ? null : checkWritable(flags.out, file);
   if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
   const interrupt = watchInterrupts(terminal, null, 'reporting the run so far');
   const given = { set, functions };
@@ -118,7 +117,7 @@ export async function simCommand(
   }
   const result = await simulateAndCheck(program, {
     limits: flags.events ? { traceMax: eventsMax } : {},
-    records: flags.svg !== undefined || (flags.events && flags.json),
+    records: flags.out !== undefined || (flags.events && flags.json),
     log: explainer?.log ?? null,
     seed,
     faults,
@@ -126,20 +125,18 @@ export async function simCommand(
     clients,
     keys,
     limitTicks,
-    rates,
-    shrinks: flags.shrink === true,
-    keptFaults: only,
+    ...replay,
     functions,
     signal: interrupt.signal,
   });
   interrupt.dispose();
   const provenance = explainer ? questions.value.map((each) => explainer.explain(...each)) : [];
   printRun(context, { file, flags, texts, result, provenance, faults });
-  if (flags.svg !== undefined && result.run !== null) {
+  if (flags.out !== undefined && result.run !== null) {
     const { writeSequenceSvg } = await import('../report/sequence-svg.ts');
     const title = `${program.name}, seed ${result.seed}: ${result.verdict}`;
     const [violation = null] = result.violations.map(invariantClaim);
-    const failed = writeSequenceSvg(terminal, flags.svg, result.run, title, violation);
+    const failed = writeSequenceSvg(terminal, flags.out, result.run, title, violation);
     if (failed !== null) return failed;
   }
   // `--why` claims that its fact holds, and `--why-not` that it is missing.
@@ -231,7 +228,25 @@ function readFaults(text: string): Parsed<readonly FaultName[]> {
   return unknownName('fault', faults.error, [...faultNames, 'all', 'none']);
 }
 
-function readRates(text: string): Parsed<FaultRates> {
-  if (text === 'usual') return ok(defaultFaultRates);
-  return text === 'harsh' ? ok(harshFaultRates) : unknownName('rates', text, ['usual', 'harsh']);
+interface Replay {
+  readonly rates: FaultRates;
+  readonly shrinks: boolean;
+  readonly keptFaults: readonly number[] | null;
+}
+
+/**
+ * Parses how `verify` ran a counterexample: `all`, `none` or the numbers of the injected faults.
+ * The prefix `small:` selects the small constants in the templates.
+ */
+function readReplay({ replay, why, whyNot }: SimFlags): Parsed<Replay> {
+  if (replay === undefined)
+    return ok({ rates: defaultFaultRates, shrinks: false, keptFaults: null });
+  const [, small, kept] = /^(small:)?(all|none|\d{1,9}(?:,\d{1,9})*)$/.exec(replay) ?? [];
+  if (kept === undefined) return badValue('--replay', replay, 'the value that `verify` printed');
+  const shrinks = small !== undefined;
+  if (shrinks && why.length + whyNot.length > 0) {
+    return badValue('--replay', replay, 'a run without `small:` for --why and --why-not');
+  }
+  const keptFaults = kept === 'all' ? null : (kept.match(/\d+/g) ?? []).map(Number);
+  return ok({ rates: harshFaultRates, shrinks, keptFaults });
 }

@@ -25,7 +25,14 @@ import { selectContract } from '../input/read-program.ts';
 import { planningWords } from '../options/planning.ts';
 import { replicationWords } from '../options/replication.ts';
 import { readScope, type ScopeFlags, withSends } from '../options/scope.ts';
-import { allParsed, readFunctionsFlag, readInteger, readSettings } from '../options/values.ts';
+import {
+  allParsed,
+  optional,
+  readDiagramPath,
+  readFunctionsFlag,
+  readInteger,
+  readSettings,
+} from '../options/values.ts';
 import { warnIfUncertified } from '../report/certificate.ts';
 import { type LogResult, verifyReport } from '../report/verify-report.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
@@ -41,7 +48,7 @@ export interface VerifyFlags extends ScopeFlags {
   readonly set: readonly string[];
   readonly workers?: string;
   readonly functions?: string;
-  readonly svg?: string;
+  readonly out?: string;
   readonly verbose: boolean;
   readonly json: boolean;
 }
@@ -77,12 +84,13 @@ export async function verifyCommand(
     states: readInteger('--states', flags.states ?? String(defaultStates), 1, 1_000_000_000),
     workers: readInteger('--workers', flags.workers ?? String(defaultWorkers), 1, workersMax),
     bounds: readScope(flags),
+    out: optional(flags.out, readDiagramPath),
     functions: await readFunctionsFlag(flags.functions),
   });
   if (parsed.kind === 'err')
     return reportFailure(terminal, inputError(...parsed.error), flags.json);
   const { seeds, seed, states, workers, bounds, functions } = parsed.value;
-  const writable = flags.svg === undefined ? null : checkWritable(flags.svg, file);
+  const writable = flags.out === undefined ? null : checkWritable(flags.out, file);
   if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
   const read = await readSubject(context, file, flags, functions);
   if (read.kind === 'err') return reportFailure(terminal, read.error, flags.json);
@@ -138,7 +146,7 @@ export async function verifyCommand(
     };
     terminal.out.write(verifyReport(result, view, terminal.out));
   }
-  const failed = flags.svg === undefined ? null : await writeDiagram(terminal, flags.svg, result);
+  const failed = flags.out === undefined ? null : await writeDiagram(terminal, flags.out, result);
   return failed ?? interrupt.status() ?? statusOf(result, flags.exhaustive);
 }
 

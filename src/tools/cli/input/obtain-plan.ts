@@ -10,9 +10,9 @@ import type { ExitStatus } from '../exit-status.ts';
 import { type Failure, inputError, loadFailure, unmet } from '../failure.ts';
 import { commandMessages } from '../messages.ts';
 import { type JobResult, runJob } from '../optimizer-job.ts';
-import { defaultJobFlags, readJob } from '../options/optimizer.ts';
+import { type Job, readJob } from '../options/optimizer.ts';
 import { type PlanFlags, planningWords } from '../options/planning.ts';
-import { noteConsistency, noteShipped } from './files.ts';
+import { noteConsistency, noteShipped, type ProgramText } from './files.ts';
 import { type PlanOrProgram, readPlanOrProgram } from './read-plan.ts';
 
 export interface ObtainedPlan {
@@ -41,31 +41,17 @@ export async function planOf(
   flags: PlanFlags,
   defaultModel?: string,
 ): Promise<Result<ObtainedPlan, Failure>> {
-  const { set, machines, cores, functions, model, routeClients = false, partition = true } = flags;
-  const { target, latency, zones, zoneDelay } = flags;
+  const { target, latency, zones, model = defaultModel } = flags;
   if (input.kind === 'plan') {
     const fixed = rejectPlanFlags(file, flags);
     if (fixed !== null) return err(fixed);
     return ok({ plan: input.plan, finished: null, interrupted: null });
   }
   if (input.isShipped) noteShipped(context.terminal, file);
-  const job = await readJob({
-    ...defaultJobFlags,
-    set,
-    routeClients,
-    partition,
-    machines,
-    cores,
-    functions,
-    target,
-    latency,
-    zones,
-    zoneDelay,
-    model: model ?? defaultModel,
-    consistency: context.replication.consistency,
-  });
+  // The `--seed` of a simulation or a benchmark must not change the plan that it runs.
+  const job = await readJob({ ...flags, model, seed: '0' });
   if (job.kind === 'err') return job;
-  const finished = await runJob(context, input, job.value);
+  const finished = await runRequestedJob(context, input, job.value, flags);
   if (finished.kind === 'err') return finished;
   if ((target ?? latency ?? zones) !== undefined && !finished.value.optimized.reached) {
     return err(noPlan(finished.value));
@@ -74,6 +60,18 @@ export async function planOf(
   if (plan.kind === 'err') return err(loadFailure(plan.error));
   const { interrupted } = finished.value;
   return ok({ plan: plan.value, finished: finished.value, interrupted });
+}
+
+/** Runs the optimizer. Only `--measure` loads the runtime. */
+export async function runRequestedJob(
+  context: Context,
+  text: ProgramText,
+  job: Job,
+  { measure, functions }: PlanFlags,
+): Promise<Result<JobResult, Failure>> {
+  if (!measure) return runJob(context, text, job);
+  const { runMeasuredJob } = await import('../measured-job.ts');
+  return runMeasuredJob(context, text, job, functions);
 }
 
 export function noPlan({ document }: JobResult): Failure {

@@ -42,22 +42,16 @@ export interface JobFlags {
   readonly zoneDelay?: string | undefined;
   readonly consistency?: string | undefined;
   readonly set: readonly string[];
-  readonly rules: string;
+  readonly rules?: string;
   readonly model?: string | undefined;
   readonly functions?: string | undefined;
   readonly seed: string;
-  readonly limitIterations?: string;
+  readonly measure?: boolean;
   readonly limitMs?: string;
   readonly allowUncertified?: boolean;
   readonly routeClients?: boolean;
   readonly partition?: boolean;
 }
-
-export const defaultJobFlags: JobFlags = {
-  set: [],
-  rules: 'all',
-  seed: '0',
-};
 
 /** A validated request. `limitMs` is the time limit, or null for none. */
 export type Job = Omit<OptimizeRequest, 'source' | 'signal' | 'searchSignal' | 'onProgress'> & {
@@ -74,10 +68,7 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
       flags.cost ?? (flags.latency === undefined ? 'throughput' : 'machines'),
       objectives,
     ),
-    rules: readRules(flags.rules),
-    iterations: optional(flags.limitIterations, (text) =>
-      readInteger('--limit-iterations', text, 1),
-    ),
+    rules: readRules(flags.rules ?? 'all'),
     set: readSettings(flags.set),
     seed: readInteger('--seed', flags.seed, 0),
     machines: optional(flags.machines, (text) =>
@@ -96,14 +87,17 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
     return err({ ...model.error, diagnostics: [...problems, ...model.error.diagnostics] });
   }
   if (parsed.kind === 'err') return err(inputError(...parsed.error));
-  const { objective, rules, iterations, set, seed, machines, cores, target, limitMs, functions } =
-    parsed.value;
+  const { objective, rules, set, seed, machines, cores, target, limitMs, functions } = parsed.value;
   const { latencyMs, zones } = parsed.value;
+  if (flags.measure && (objective !== 'throughput' || target !== null)) {
+    const flag = target === null ? `--cost ${objective}` : '--target';
+    return err(inputError(commandMessages.report('CF0044', undefined, { flag })));
+  }
   return ok({
     objective,
     rules: rules.rules.filter((rule) => flags.consistency !== 'linearizable' || !replicates(rule)),
     serviceRules: rules.serviceRules.filter(({ keys }) => flags.partition !== false || !keys),
-    limits: { ...searchLimits, iterationsMax: iterations ?? searchLimits.iterationsMax },
+    limits: searchLimits,
     set,
     seed,
     machinesMax: machines,

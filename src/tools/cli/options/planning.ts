@@ -1,36 +1,9 @@
 /** The flags that choose among the plans of a program. */
 
-import type { Command } from 'commander';
 import type { JobFlags } from './optimizer.ts';
 
 /** The flags that configure optimizing a program. Only `functions` also applies to a plan. */
-export type PlanFlags = Pick<
-  JobFlags,
-  | 'set'
-  | 'machines'
-  | 'cores'
-  | 'functions'
-  | 'model'
-  | 'routeClients'
-  | 'partition'
-  | 'target'
-  | 'latency'
-  | 'zones'
-  | 'zoneDelay'
->;
-
-export function addPlanningOptions(command: Command): void {
-  command
-    .optionsGroup('Requirements:')
-    .option('--machines <n>', 'machine limit (default: 3 times the machines of the original)')
-    .option('--cores <n>', 'place up to n processes on each machine (default: 1)')
-    .option('--route-clients', 'let clients address partitions themselves, without a relay')
-    .option('--no-partition', 'keep each replicated role on one log')
-    .option('--target <rate>', 'commands per second to reach with the fewest machines')
-    .option('--latency <ms>', 'the highest predicted latency of one command, without load')
-    .option('--zones <n>', 'spread the machines over n zones, and survive the loss of one')
-    .option('--zone-delay <ms>', 'what a message between zones takes longer (default: 1)');
-}
+export type PlanFlags = Omit<JobFlags, 'seed'>;
 
 /** Spells each flag that was given, and names what it decides about a plan. */
 export function planningWords(flags: PlanFlags | null): readonly { flag: string; what: string }[] {
@@ -47,5 +20,10 @@ export function planningWords(flags: PlanFlags | null): readonly { flag: string;
     ...withValue('latency', flags.latency),
     ...withValue('zones', flags.zones),
     ...withValue('zone-delay', flags.zoneDelay),
+    ...withValue('cost', flags.cost, 'objective'),
+    ...withValue('rules', flags.rules, 'rewrites'),
+    ...withValue('limit-ms', flags.limitMs, 'search'),
+    ...(flags.allowUncertified ? [{ flag: '--allow-uncertified', what: 'rewrites' }] : []),
+    ...(flags.measure ? [{ flag: '--measure', what: 'search' }] : []),
   ];
 }

@@ -1,7 +1,6 @@
 /** `--tolerate`, `--log` and `--consistency`, which every command that loads a program has. */
 
 import { dirname, relative, sep } from 'node:path';
-import type { Command } from 'commander';
 import { ok } from '../../../base/result.ts';
 import type { ReplicationOptions } from '../../../language/syntax/services.ts';
 import {
@@ -29,14 +28,6 @@ export interface Replication extends Required<ReplicationOptions> {
 
 /** A group of 2 * 15 + 1 replicas is far beyond any practical one. */
 const toleratedMax = 15;
-
-export function addReplicationOptions(command: Command): void {
-  command
-    .optionsGroup('Requirements:')
-    .option('--tolerate <f>', 'replicate each role that has state, so that f members may fail')
-    .option('--log <name>', 'the log: paxos (the default), raft, vr, or a .ir file')
-    .option('--consistency <level>', 'linearizable, or convergent to avoid a log where possible');
-}
 
 /** Spells the flags that were given, for a command line that a report suggests. */
 export function replicationWords({

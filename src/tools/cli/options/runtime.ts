@@ -1,11 +1,9 @@
-/** The flags that `run` and `node` share: their help text, and their validation. */
+/** Validates the flags that `run` and `node` share. */
 
 import { resolve } from 'node:path';
-import { type Command, Option } from 'commander';
 import { ok } from '../../../base/result.ts';
 import { defaultRuntimeLimits } from '../../../service/runtime/limits.ts';
 import type { DeploymentOptions } from '../../../service/runtime/supervisor/deployment-options.ts';
-import { limitTicksOption } from './shared.ts';
 import {
   allParsed,
   oneOf,
@@ -16,39 +14,12 @@ import {
   readSettings,
 } from './values.ts';
 
-export function clientsOption(): Option {
-  return new Option('--clients <n>', 'number of client ids').default('4096');
-}
-
-export function addRuntimeOptions(command: Command): Command {
-  return command
-    .option(
-      '--durability <kind>',
-      'when durable facts are synced to disk: none, group or each',
-      'group',
-    )
-    .option(
-      '--batching <kind>',
-      'messages per tick: tick (all that have arrived) or none (one)',
-      'tick',
-    )
-    .option(
-      '--on-fault <kind>',
-      'when a clause faults: skip what faulted, or stop the node',
-      'skip',
-    )
-    .option('--insecure', 'use no TLS, so that anyone can pose as a node or a client', false)
-    .addOption(clientsOption())
-    .option('--seed <n>', 'seed of the workload and of random delays', '0')
-    .addOption(limitTicksOption());
-}
-
 export interface RuntimeFlags {
   readonly durability: string;
   readonly batching: string;
   readonly onFault: string;
   readonly insecure: boolean;
-  readonly clients: string;
+  readonly clientIds: string;
   readonly seed: string;
   readonly limitTicks?: string;
   readonly set: readonly string[];
@@ -75,7 +46,7 @@ export async function readRuntimeFlags(flags: RuntimeFlags): Promise<Parsed<Runt
     durability: oneOf('durability', flags.durability, ['none', 'group', 'each'] as const),
     batching: oneOf('batching', flags.batching, ['tick', 'none'] as const),
     onFault: oneOf('reaction to faults', flags.onFault, ['skip', 'stop'] as const),
-    clients: readInteger('--clients', flags.clients, 1, 10_000_000),
+    clients: readInteger('--client-ids', flags.clientIds, 1, 10_000_000),
     seed: readInteger('--seed', flags.seed, 0, 2 ** 31 - 1),
     limitTicks: optional(flags.limitTicks, (text) => readInteger('--limit-ticks', text, 1)),
     set: readSettings(flags.set),

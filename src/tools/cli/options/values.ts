@@ -67,16 +67,9 @@ export function readSettings(texts: readonly string[]): Parsed<Readonly<Record<s
   return errors.length > 0 ? err(errors) : ok(settings);
 }
 
-/** Parses a list such as `3,17`, or `none` for the empty list. An absent flag gives null. */
-export function readNumbers(
-  flag: string,
-  text: string | undefined,
-): Parsed<readonly number[] | null> {
-  if (text === undefined) return ok(null);
-  if (text === 'none') return ok([]);
-  const words = text.split(',').map((word) => word.trim());
-  if (words.every((word) => /^\d{1,9}$/.test(word))) return ok(words.map(Number));
-  return badValue(flag, text, 'comma-separated numbers, or none');
+/** Checks the name of a sequence diagram's file, so that nobody expects JSON in it. */
+export function readDiagramPath(path: string): Parsed<string> {
+  return path.endsWith('.svg') ? ok(path) : badValue('--out', path, 'a .svg file for the diagram');
 }
 
 /** Imports the module named by `--functions`, which runs its code. */

@@ -1,5 +1,5 @@
 /**
- * The detailed report of `analyze --verbose` and `analyze --role`: the properties of each role,
+ * The detailed report of `analyze --verbose` and `analyze PROGRAM ROLE`: the properties of each role,
  * relation and channel, and the legal and rejected rewrites.
  */
 

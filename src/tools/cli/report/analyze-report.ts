@@ -58,14 +58,14 @@ export function analyzeReport(
     summary.push(...field('Declared', [`keys and dependencies: ${standings}`], columns));
   }
   const lines = [...limit(summary, Math.max(3, screenLines - linesUsed - 2))];
-  const next = roles.slice(0, 1).map(({ name }) => `--role ${name} explains one role`);
+  const next = roles.slice(0, 1).map(({ name }) => `\`analyze PROGRAM ${name}\` explains one role`);
   if (!verbose) next.push('--verbose shows all details');
   if (next.length > 0) lines.push(...field('Next', [next.join('; ')], columns));
   if (verbose) return textOf([...lines, '', ...analysisDetails(analysis, names, output)]);
   return textOf(lines);
 }
 
-const expandedNote = 'the roles include their sessions and replicas; --role shows one as written';
+const expandedNote = 'the roles include their sessions and replicas; name one to see it as written';
 
 const standingTexts = {
   given: 'assumed of inputs',

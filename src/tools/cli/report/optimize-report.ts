@@ -403,7 +403,7 @@ function closingLines(
     ? ' (explorer.html, plan.json, plan.ir, source.ir, trace.jsonl, egraph.json, proofs/, run.json)'
     : '';
   const next = ['explore', 'verify', 'bench'].map((command) => `optimize ${command} latest`);
-  const diagram = verbose ? ['optimize trace latest | optimize emit latest --target svg'] : [];
+  const diagram = verbose ? ['optimize trace latest | optimize emit latest --format svg'] : [];
   return [
     ...repeat,
     ...field('Saved', [`${saved}/${files}`], columns),

@@ -1,4 +1,4 @@
-/** Writes the sequence diagram of `sim --svg` and `verify --svg`. */
+/** Writes the sequence diagram of `sim --out` and `verify --out`. */
 
 import { renderToString } from 'preact-render-to-string';
 import type { RunRecord } from '../../../engine/sim/run-record.ts';

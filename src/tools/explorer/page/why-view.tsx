@@ -68,7 +68,7 @@ function Questions({ run, job, fact }: { run: TitledRun; job: JobRequest | null;
       <section class="panel" aria-label="Questions">
         {job === null ? (
           <p class="faint">
-            <Prose text="A page that `optimize explore` serves can explain any fact of its own runs. `--with` adds the output of `sim --why FACT --json`." />
+            <Prose text="A page that `optimize explore` serves can explain any fact of its own runs. `explore PLAN FILE` adds the output of `sim --why FACT --json`." />
           </p>
         ) : (
           <form class="toolbar" onSubmit={(event) => event.preventDefault()}>

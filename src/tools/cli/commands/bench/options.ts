@@ -1,7 +1,6 @@
-/** The flags of `bench`: their help text, and their validation. */
+/** Validates the flags of `bench`. */
 
 import { resolve } from 'node:path';
-import { type Command, Option } from 'commander';
 import { err, ok, type Result } from '../../../../base/result.ts';
 import type { CapacitySettings } from '../../../../service/measure/capacity.ts';
 import {
@@ -9,9 +8,8 @@ import {
   defaultDeploymentOptions,
 } from '../../../../service/runtime/supervisor/deployment-options.ts';
 import { type Failure, inputError } from '../../failure.ts';
-import { type Engine, engineOption, readEngine } from '../../options/engine.ts';
+import { type Engine, readEngine } from '../../options/engine.ts';
 import type { PlanFlags } from '../../options/planning.ts';
-import { functionsOption, modelOption, setOption } from '../../options/shared.ts';
 import {
   allParsed,
   oneOf,
@@ -23,70 +21,8 @@ import {
 const defaultWindowSeconds = 1.5;
 const defaultRounds = 12;
 
-/** The flags that mean nothing for a deployment that `bench` does not start. */
-const localOnly = [
-  'machines',
-  'routeClients',
-  'partition',
-  'model',
-  'engine',
-  'batching',
-  'durability',
-  'cap',
-  'repeats',
-];
-
-/** Adds the command without its action, which `program.ts` loads on demand. */
-export function defineBench(program: Command): Command {
-  return program
-    .command('bench')
-    .summary('benchmark a plan against its original on real processes')
-    .description(
-      `Measures how many commands per second a program and its plan serve with one core per
-process, and checks their answers. Both run on this machine, with every process throttled to
-the same share of a core. The default run takes about 3 minutes.
-
-  optimize bench paxos.ir
-  optimize bench voting.ir --machines 26 --repeats 20
-  optimize bench latest --folder results
-  optimize bench plan.json --peers peers.json --credentials clients/client`,
-    )
-    .argument('<plan>', 'a program, a plan, or latest')
-    .optionsGroup('When the input is a program:')
-    .addOption(setOption())
-    .addOption(modelOption())
-    .optionsGroup('Processes:')
-    .addOption(functionsOption())
-    .addOption(engineOption())
-    .option('--batching <kind>', 'tick or none, as in `run`', defaultDeploymentOptions.batching)
-    .option(
-      '--durability <kind>',
-      'none, group or each, as in `run`',
-      defaultDeploymentOptions.durability,
-    )
-    .option('--cap <percent>', 'share of a core per process (default: the most that fits)')
-    .optionsGroup('A deployment that is already running:')
-    .addOption(
-      new Option(
-        '--peers <file>',
-        'load its nodes instead; this overwrites the keys of the workload',
-      ).conflicts(localOnly),
-    )
-    .option('--credentials <folder>', 'one client identity, which no other process uses')
-    .option('--insecure', 'connect to nodes that run with --insecure', false)
-    .optionsGroup('Load:')
-    .option('--clients <n>', 'closed-loop clients (default: enough to saturate each side)')
-    .option('--duration <seconds>', `length of a window (default: ${defaultWindowSeconds})`)
-    .option('--repeats <n>', `rounds of one window per side (default: up to ${defaultRounds})`)
-    .option('--warmup <seconds>', 'longest warm-up of the smaller side', '35')
-    .option('--seed <n>', 'seed of the workload', '0')
-    .optionsGroup('Output:')
-    .option('--folder <folder>', 'where to keep the result, the plot and the logs')
-    .option('--json', 'print JSON', false);
-}
-
 export interface BenchFlags extends PlanFlags {
-  readonly engine: string;
+  readonly engine?: string;
   readonly batching: string;
   readonly durability: string;
   readonly cap?: string;

@@ -34,25 +34,29 @@ import { serveExplorer } from './server.ts';
 export interface ExploreFlags extends PlanFlags {
   readonly out?: string;
   readonly port?: string;
-  readonly with: readonly string[];
   readonly json: boolean;
 }
 
 export async function exploreCommand(
   context: Context,
-  given: string | undefined,
+  first: string | undefined,
+  rest: readonly string[],
   flags: ExploreFlags,
 ): Promise<ExitStatus> {
   const { terminal } = context;
   const fail = (failure: Failure): ExitStatus => reportFailure(terminal, failure, flags.json);
   const port = readInteger('--port', flags.port ?? '0', 0, 65_535);
   if (port.kind === 'err') return fail(inputError(...port.error));
+  // A counterexample of a program can be shown without any plan.
+  const startsWithResult =
+    first?.endsWith('.json') === true && (await readAttachments([first])).kind === 'ok';
+  const [given, results] = startsWithResult ? [undefined, [first, ...rest]] : [first, rest];
   const writable =
-    flags.out === undefined ? null : checkWritable(flags.out, given ?? '', ...flags.with);
+    flags.out === undefined ? null : checkWritable(flags.out, given ?? '', ...results);
   if (writable?.kind === 'err') return fail(writable.error);
   const isServed = flags.out === undefined && !flags.json;
-  const hasNoPlan = latestPlan() === null && (isServed || flags.with.length > 0);
-  const collected = await collect(context, given ?? (hasNoPlan ? null : 'latest'), flags);
+  const hasNoPlan = latestPlan() === null && (isServed || results.length > 0);
+  const collected = await collect(context, given ?? (hasNoPlan ? null : 'latest'), results, flags);
   if (collected.kind === 'err') return fail(collected.error);
   const { document, interrupted } = collected.value;
   if (flags.out !== undefined) {
@@ -88,9 +92,10 @@ interface Collected {
 async function collect(
   context: Context,
   file: string | null,
+  results: readonly string[],
   flags: ExploreFlags,
 ): Promise<Result<Collected, Failure>> {
-  const attached = await readAttachments(flags.with);
+  const attached = await readAttachments(results);
   if (attached.kind === 'err') return attached;
   const { runs, bench } = attached.value;
   if (file === null)

@@ -1,5 +1,6 @@
 /** `optimize gateway PLAN`: serves a running deployment over HTTP until it is stopped. */
 
+import { join } from 'node:path';
 import { err, ok, type Result } from '../../../../base/result.ts';
 import { describeService } from '../../../../service/client/describe.ts';
 import { declarationsOf } from '../../../../service/client/service.ts';
@@ -24,8 +25,19 @@ import {
   readSettings,
 } from '../../options/values.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
-import type { GatewayFlags } from './options.ts';
 import { cannotStart, checkToken, type Serving, serve } from './serve.ts';
+
+interface GatewayFlags {
+  readonly peers: string;
+  readonly credentials?: string;
+  readonly insecure: boolean;
+  readonly listen: string;
+  readonly tokenFile?: string;
+  readonly tls?: string;
+  readonly timeout: string;
+  readonly set: readonly string[];
+  readonly functions?: string;
+}
 
 export async function gatewayCommand(
   context: Context,
@@ -101,7 +113,7 @@ async function readServing(
   const { listen, seconds, set, functions } = parsed.value;
   const token = await readToken(flags.tokenFile);
   if (token.kind === 'err') return token;
-  const tls = await readTls(flags);
+  const tls = await readTls(flags.tls);
   if (tls.kind === 'err') return tls;
   const read = await readWithTypes(context, file, set);
   if (read.kind === 'err') return read;
@@ -142,15 +154,12 @@ async function readToken(file: string | undefined): Promise<Result<string, Failu
   return err(cannotStart('it has no bearer token', help));
 }
 
-async function readTls({
-  tlsCert,
-  tlsKey,
-}: GatewayFlags): Promise<Result<Pick<Serving, 'tls'>, Failure>> {
-  if (tlsCert === undefined && tlsKey === undefined) return ok({});
-  if (tlsCert === undefined || tlsKey === undefined) {
-    return err(cannotStart('HTTPS needs both --tls-cert and --tls-key'));
-  }
-  const [cert, key] = await Promise.all([readText(tlsCert), readText(tlsKey)]);
+async function readTls(folder: string | undefined): Promise<Result<Pick<Serving, 'tls'>, Failure>> {
+  if (folder === undefined) return ok({});
+  const [cert, key] = await Promise.all([
+    readText(join(folder, 'tls.crt')),
+    readText(join(folder, 'tls.key')),
+  ]);
   if (cert.kind === 'err') return cert;
   if (key.kind === 'err') return key;
   return ok({ tls: { cert: cert.value.source.text, key: key.value.source.text } });

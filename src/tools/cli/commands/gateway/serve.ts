@@ -42,7 +42,8 @@ export async function serve(
   if (gateway.kind === 'err') {
     client.close();
     const { kind, reason } = gateway.error;
-    if (kind === 'tls') return err(cannotStart(`--tls-cert or --tls-key is invalid (${reason})`));
+    if (kind === 'tls')
+      return err(cannotStart(`the certificate or key of --tls is invalid (${reason})`));
     const problem = reason === 'EADDRINUSE' ? 'is taken by another process' : 'cannot be used';
     const failure = cannotStart(`${printAddress(listen)} ${problem} (${reason})`);
     return err({ ...failure, status: EXIT.environment });

@@ -20,7 +20,14 @@ import { exists } from '../../input/files.ts';
 import { readFunctionsFlag } from '../../options/values.ts';
 import { field, reportStream, type Tone, textOf, verdictLines } from '../../report/common.ts';
 import type { Stream, Terminal } from '../../terminal/terminal.ts';
-import type { AccessFlags } from './options.ts';
+
+export interface AccessFlags {
+  readonly folder?: string;
+  readonly peers?: string;
+  readonly credentials?: string;
+  readonly functions?: string;
+  readonly json?: boolean;
+}
 
 /** `job` gets null for the credentials if the deployment is insecure. */
 export async function withAdmin(

@@ -20,17 +20,18 @@ import { targetOf, withGroups } from '../../input/target.ts';
 import { allParsed, optional, readInteger, readSettings } from '../../options/values.ts';
 import { table } from '../../terminal/layout.ts';
 import type { Stream, Terminal } from '../../terminal/terminal.ts';
-import { printVerdict, readMapping, withAdmin } from './access.ts';
-import type { AccessFlags } from './options.ts';
+import { type AccessFlags, printVerdict, readMapping, withAdmin } from './access.ts';
 
 interface ApplyFlags extends AccessFlags {
   readonly dryRun?: boolean;
   readonly replace: readonly string[];
   readonly groups?: string;
   readonly mapping?: string;
-  readonly mappingFrom?: string;
   readonly set: readonly string[];
 }
+
+/** The `@` in `--mapping FILE@VERSION`. A path may contain others. */
+const versionSeparator = /@(?=[0-9a-f]+$)/;
 
 const progressMs = 500;
 /** The command gives up waiting after this long without progress. The controller keeps trying. */
@@ -61,10 +62,9 @@ export function applyCommand(
     if (target.groups > 1 && target.release.keys === null) {
       throw new Refusal(`${file} cannot be partitioned; \`optimize trace --declined\` says why`);
     }
-    const mapping = readMapping(flags.mapping, target.release);
-    const { mappingFrom, replace } = flags;
-    if (mapping === null && mappingFrom !== undefined)
-      throw new Refusal('--mapping-from needs --mapping');
+    const [name, mappingFrom] = flags.mapping?.split(versionSeparator) ?? [];
+    const mapping = readMapping(name, target.release);
+    const { replace } = flags;
     const change = await planChange(admin, { target, mapping, mappingFrom, replace });
     if (isSettled({ ...change.before, catalog: change.after })) {
       printVerdict(terminal.out, ['ok', 'good', `Nothing to change: ${summaryOf(target)}.`], {

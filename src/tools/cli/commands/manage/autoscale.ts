@@ -13,7 +13,15 @@ import { managedRules, processesOf, targetOf, withGroups } from '../../input/tar
 import { commandMessages } from '../../messages.ts';
 import { readModel } from '../../options/optimizer.ts';
 import { allParsed, readInteger } from '../../options/values.ts';
-import type { AutoscaleFlags } from './options.ts';
+
+export interface AutoscaleFlags {
+  /** The utilization in percent, or true for the default. */
+  readonly autoscale?: string | true | undefined;
+  readonly machines?: string | undefined;
+  readonly model?: string | undefined;
+  readonly partition?: boolean;
+  readonly functions?: string | undefined;
+}
 
 export interface Autoscaling extends Omit<AutoscaleOptions, 'report'> {
   /** Stops the optimizer. */
@@ -27,10 +35,7 @@ export async function readAutoscaling(
 ): Promise<Result<Autoscaling | null, Failure>> {
   const refuse = (what: string, problem: string) =>
     err(inputError(commandMessages.report('CF0090', undefined, { what, problem, help: [] })));
-  if (!flags.autoscale)
-    return flags.utilization === undefined
-      ? ok(null)
-      : refuse('--utilization', 'it needs --autoscale');
+  if (flags.autoscale === undefined) return ok(null);
   if (typeof first === 'string')
     return refuse('--autoscale', `the deployment is fixed, because ${first}`);
   if (flags.machines === undefined)
@@ -42,7 +47,7 @@ export async function readAutoscaling(
       processesOf(first),
       defaultLimits.machinesMax,
     ),
-    percent: readInteger('--utilization', flags.utilization ?? '60', 1, 100),
+    percent: readInteger('--autoscale', flags.autoscale === true ? '60' : flags.autoscale, 1, 100),
   });
   if (parsed.kind === 'err') return err(inputError(...parsed.error));
   const model = await readModel(flags.model ?? 'node');

@@ -22,8 +22,7 @@ import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { reportFailure } from '../../failure.ts';
 import { checkWritable, exists, writeFailure } from '../../input/files.ts';
 import { describeSystemError } from '../../system-error.ts';
-import { printVerdict, readMapping, withAdmin } from './access.ts';
-import type { AccessFlags } from './options.ts';
+import { type AccessFlags, printVerdict, readMapping, withAdmin } from './access.ts';
 
 export function backupCommand(
   { terminal }: Context,

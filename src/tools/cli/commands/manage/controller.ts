@@ -18,8 +18,7 @@ import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { printError, reportFailure } from '../../failure.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
-import { readAutoscaling } from './autoscale.ts';
-import type { AutoscaleFlags } from './options.ts';
+import { type AutoscaleFlags, readAutoscaling } from './autoscale.ts';
 
 /** The contents of `controller.json` in the image. */
 export interface ControllerFile {
@@ -33,7 +32,7 @@ export async function controllerCommand({ terminal }: Context): Promise<ExitStat
   if (host === undefined) {
     printError(
       terminal,
-      'this command runs in the pod that `emit --target kubernetes` describes',
+      'this command runs in the pod that `emit --format kubernetes` describes',
       false,
     );
     return EXIT.input;

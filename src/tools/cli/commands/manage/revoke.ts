@@ -10,8 +10,7 @@ import { attempt } from '../../../api/import-files.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { isDirectory } from '../../input/files.ts';
-import { printVerdict, withAdmin } from './access.ts';
-import type { AccessFlags } from './options.ts';
+import { type AccessFlags, printVerdict, withAdmin } from './access.ts';
 
 export function revokeCommand(
   { terminal }: Context,

@@ -10,8 +10,7 @@ import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { nameList, type Tone } from '../../report/common.ts';
 import { table } from '../../terminal/layout.ts';
 import type { Stream } from '../../terminal/terminal.ts';
-import { printVerdict, withAdmin } from './access.ts';
-import type { AccessFlags } from './options.ts';
+import { type AccessFlags, printVerdict, withAdmin } from './access.ts';
 
 const tones: Readonly<Record<Status['verdict'], Tone>> = {
   healthy: 'good',

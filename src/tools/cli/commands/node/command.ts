@@ -37,10 +37,20 @@ import { type Failure, inputError, reportFailure } from '../../failure.ts';
 import { exists, readText } from '../../input/files.ts';
 import { type RunnableOptions, readDeployable } from '../../input/read-program.ts';
 import { commandMessages } from '../../messages.ts';
-import { readRuntimeFlags } from '../../options/runtime.ts';
+import { type RuntimeFlags, readRuntimeFlags } from '../../options/runtime.ts';
 import { allParsed, badValue, oneOf, optional, type Parsed } from '../../options/values.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
-import type { NodeFlags } from './options.ts';
+
+interface NodeFlags extends RuntimeFlags {
+  readonly name: string;
+  readonly peers: string;
+  readonly folder: string;
+  readonly credentials?: string;
+  readonly listen?: string;
+  readonly metrics?: string;
+  readonly revoked?: string;
+  readonly waitForPeers?: boolean;
+}
 
 const failureStatus: Readonly<Record<NodeFailure['kind'], ExitStatus>> = {
   program: EXIT.no,

@@ -19,7 +19,14 @@ import {
   readSettings,
 } from '../../options/values.ts';
 import { table } from '../../terminal/layout.ts';
-import type { CredentialsFlags } from './options.ts';
+
+interface CredentialsFlags {
+  readonly out: string;
+  readonly identity: readonly string[];
+  readonly days: string;
+  readonly clientIds: string;
+  readonly set: readonly string[];
+}
 
 type Identities = ReadonlyMap<string, readonly ClientRange[]>;
 
@@ -31,7 +38,7 @@ export async function credentialsCommand(
   const { terminal } = context;
   const parsed = allParsed({
     days: readInteger('--days', flags.days, 1, 3650),
-    clients: readInteger('--clients', flags.clients, 1, 10_000_000),
+    clients: readInteger('--client-ids', flags.clientIds, 1, 10_000_000),
     set: readSettings(flags.set),
   });
   if (parsed.kind === 'err') return reportFailure(terminal, inputError(...parsed.error), false);
@@ -39,7 +46,7 @@ export async function credentialsCommand(
   const read = await readWithTypes(context, file, set);
   if (read.kind === 'err') return reportFailure(terminal, read.error, false);
   const topology = wireTopology(read.value.program, {});
-  const identities = readIdentities(flags.client, topology, clients);
+  const identities = readIdentities(flags.identity, topology, clients);
   if (identities.kind === 'err')
     return reportFailure(terminal, inputError(...identities.error), false);
   const folder = flags.out;
@@ -68,7 +75,7 @@ export async function credentialsCommand(
   return EXIT.yes;
 }
 
-/** Returns the default identities, with those of `--client` in place of `client`. */
+/** Returns the default identities, with those of `--identity` in place of `client`. */
 function readIdentities(
   texts: readonly string[],
   topology: Topology,
@@ -88,7 +95,7 @@ function readIdentities(
     const clientRoles = roles.filter((each) => role === undefined || each === role);
     if (name === undefined || count < 1 || clientRoles.length === 0 || given.has(name)) {
       return badValue(
-        '--client',
+        '--identity',
         text,
         'a new name and ids, as in `shop=0-99` or `shop=ROLE:0-99`',
       );
@@ -96,7 +103,7 @@ function readIdentities(
     given.add(name);
     const total = Math.min(...clientRoles.map((each) => memberCount(program, each, clients)));
     if (first + count > total)
-      return badValue('--client', text, `ids below ${total}; see --clients`);
+      return badValue('--identity', text, `ids below ${total}; see --client-ids`);
     const ranges = clientRoles.map((clientRole) => ({ role: clientRole, first, count }));
     identities.set(name, ranges);
   }
@@ -106,7 +113,7 @@ function readIdentities(
     if (other === undefined) continue;
     const taken = `${other.first}-${other.first + other.count - 1}`;
     const text = texts.find((each) => each.startsWith(`${range.name}=`)) ?? range.name;
-    return badValue('--client', text, `ids of its own, but ${other.name} has ${taken}`);
+    return badValue('--identity', text, `ids of its own, but ${other.name} has ${taken}`);
   }
   return ok(identities);
 }

@@ -49,7 +49,7 @@ export async function runCommand(
   const { set, deployment } = options.value;
   const { functions } = deployment;
   // These two then configure the autoscaler, and not the first plan.
-  const later = flags.autoscale && { machines: undefined, model: undefined };
+  const later = flags.autoscale !== undefined && { machines: undefined, model: undefined };
   const planning = context.planning && { ...context.planning, ...later };
   const read = await readDeployable({ ...context, planning }, file, { set, functions });
   if (read.kind === 'err') return reportFailure(terminal, read.error, flags.json);

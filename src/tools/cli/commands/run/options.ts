@@ -1,49 +1,19 @@
-/** The flags of `run`: their help text, and their validation. */
+/** Validates the flags of `run`. */
 
-import type { Command } from 'commander';
 import { err, ok, type Result } from '../../../../base/result.ts';
 import {
   type DeploymentOptions,
   defaultDeploymentOptions,
 } from '../../../../service/runtime/supervisor/deployment-options.ts';
 import { type Failure, inputError } from '../../failure.ts';
-import { type Engine, engineOption, readEngine } from '../../options/engine.ts';
-import { addRuntimeOptions, type RuntimeFlags, readRuntimeFlags } from '../../options/runtime.ts';
-import { functionsOption, setOption } from '../../options/shared.ts';
+import { type Engine, readEngine } from '../../options/engine.ts';
+import { type RuntimeFlags, readRuntimeFlags } from '../../options/runtime.ts';
 import { allParsed, optional, readInteger } from '../../options/values.ts';
-import { type AutoscaleFlags, addAutoscaleOptions } from '../manage/options.ts';
-
-/** Adds the command without its action, which `program.ts` loads on demand. */
-export function defineRun(program: Command): Command {
-  const command = program
-    .command('run')
-    .summary('run a plan or a program on real processes')
-    .description(
-      `Runs a plan or a program on this machine until Ctrl-C. Each machine of the deployment becomes
-one process, and the processes communicate over loopback. With --folder, a replicated service is
-managed: apply, status, backup and restore work on it.
-
-  optimize run paxos.ir --http 8080
-  optimize run plan.json --load 64 --for 10
-  optimize run plan.json --engine dfir
-  optimize run latest --durability each`,
-    )
-    .argument('<plan>', 'a plan, a program, or latest')
-    .addOption(engineOption())
-    .option('--port <n>', 'first of the consecutive ports to listen on (default: any free ports)')
-    .option('--http <port>', 'also serve requests as HTTP and JSON on this loopback port')
-    .option('--for <seconds>', 'stop after this time')
-    .option('--load <clients>', "generate the program's workload with this many clients")
-    .option('--folder <folder>', 'where to keep logs and data (default: a new folder in .compart)');
-  return addRuntimeOptions(addAutoscaleOptions(command))
-    .addOption(setOption())
-    .addOption(functionsOption())
-    .option('--json', 'print JSON statistics on exit', false);
-}
+import type { AutoscaleFlags } from '../manage/autoscale.ts';
 
 export interface RunFlags extends RuntimeFlags, Omit<AutoscaleFlags, 'functions'> {
   readonly fixed?: boolean;
-  readonly engine: string;
+  readonly engine?: string;
   readonly port?: string;
   readonly http?: string;
   readonly for?: string;

@@ -28,7 +28,7 @@ Runs one node of the compiled plan until SIGTERM. Nodes may start in any order, 
   --batching <kind>       messages per tick: tick (all that have arrived; default) or none (one)
   --on-fault <kind>       when a clause faults: skip what faulted (default), or stop the node
   --insecure              use no TLS, so that anyone can pose as a node or a client
-  --clients <n>           number of client ids (default: 4096)
+  --client-ids <n>        number of client ids (default: 4096)
   --seed <n>              seed of random delays (default: 0)
   --limit-ticks <n>       ticks without input within which the node must settle
 ";
@@ -98,7 +98,7 @@ pub fn read(
 ) -> Result<(Settings, Vec<Option<Address>>), String> {
     let standalone = manifest.standalone.as_ref();
     let standalone = standalone
-        .ok_or("this binary needs `optimize run`; build one from `optimize emit --target dfir`")?;
+        .ok_or("this binary needs `optimize run`; build one from `optimize emit --format dfir`")?;
     let flags = Flags::parse(arguments)?;
     let names: Vec<&str> = manifest.nodes.iter().map(|node| node.name.as_str()).collect();
     // Folders and pods are named without `:` and `/`, so that spelling is accepted too.
@@ -117,7 +117,7 @@ pub fn read(
         name: names[index].into(),
         program_record: standalone.program_record.clone(),
         retry_ms: standalone.retry_ms,
-        clients: flags.integer("--clients", 1..=10_000_000)?.unwrap_or(4096) as u32,
+        clients: flags.integer("--client-ids", 1..=10_000_000)?.unwrap_or(4096) as u32,
         batching: flags.choice("--batching", "tick or none")?.unwrap_or(Batching::Tick),
         durability: flags
             .choice("--durability", "none, group or each")?
