@@ -26,11 +26,6 @@ import { ineffectiveUpdates, proveLifted } from './proof/prove.ts';
 import { synthesize } from './synthesize.ts';
 import { subterms } from './term.ts';
 
-export interface LiftOptions {
-  /** Overrides the class's `@order` tag. */
-  readonly order?: string;
-}
-
 interface Generated extends Tested {
   readonly ir: string;
   /** The methods that may return an infinite number, so that their reply has an `infinity` column. */
@@ -65,16 +60,10 @@ export type Outcome = { readonly class: string } & ((Lifted & Generated) | Refus
  * Lifts the class in a TypeScript file. The error reports an invalid class or order, or a program
  * that answers otherwise than the class.
  */
-export async function lift(
-  source: Source,
-  solver: Solver,
-  options: LiftOptions = {},
-): Promise<Result<Outcome, Diagnostic>> {
+export async function lift(source: Source, solver: Solver): Promise<Result<Outcome, Diagnostic>> {
   const read = readClass(source);
   if (read.kind === 'err') return read;
-  const model = read.value;
-  const { order } = options;
-  return liftModel(order === undefined ? model : { ...model, order: { text: order } }, solver);
+  return liftModel(read.value, solver);
 }
 
 /** Like `lift`, for a class that has been read. */

@@ -5,8 +5,15 @@ import { expect, test } from 'vitest';
 import { soak } from '../../support/tiers.ts';
 import { expectOneScreen, freshFolder, run } from '../../tools/cli/support.ts';
 
+const classOf = (members: string): string =>
+  `class A {\n${members}\nn = 0; get() { return this.n; }\n}\n`;
+
 function lift(members: string, ...flags: readonly string[]) {
-  return liftFile(`class A {\n${members}\nn = 0; get() { return this.n; }\n}\n`, ...flags);
+  return liftFile(classOf(members), ...flags);
+}
+
+function liftOrdered(members: string, order: string, ...flags: readonly string[]) {
+  return liftFile(`/** @order ${order} */\n${classOf(members)}`, ...flags);
 }
 
 async function liftFile(text: string, ...flags: readonly string[]) {
@@ -24,7 +31,7 @@ test('a pair that does not commute is shown with an order that works', async () 
   expectOneScreen(asked.out, /^A: needs an order/);
   expect(asked.out).toContain('After set(1); set(2), get() returns 2.');
   expect(asked.out).toContain('/** @order time */');
-  const ordered = await lift(register, '--order', 'time', '--json');
+  const ordered = await liftOrdered(register, 'time', '--json');
   expect(JSON.parse(ordered.out)).toMatchObject({ schema: 'compart/lift@1', verdict: 'lifted' });
   expect((await run('sim', ordered.program, '--faults', 'all')).status).toBe(0);
 });
@@ -107,7 +114,7 @@ test('an infinite answer that no random call reaches is reported too', async () 
 });
 
 test.each(['', 'tim', 'set < get', 'set < set', 'set > set'])('"%s" is no order', async (order) => {
-  expect(await lift(register, '--order', order)).toMatchObject({
+  expect(await liftOrdered(register, order)).toMatchObject({
     status: 2,
     err: expect.stringContaining('LF0004'),
   });
@@ -130,7 +137,7 @@ test('a capped counter is not blamed for a conflict between other updates', asyn
 });
 
 test.each([
-  ['this.n = 0;', ['time, down < up', 'time, up < down'], '--order'],
+  ['this.n = 0;', ['time, down < up', 'time, up < down'], '@order'],
   ['this.n = Math.max(0, this.n - 1);', [], '--tolerate 1'],
 ])(
   'an order that disables %s is not offered, and gets a warning',
@@ -140,7 +147,7 @@ test.each([
     const { out } = await lift(members);
     expect((out.match(/(?<=").*(?=":)/g) ?? []).toSorted()).toEqual(orders);
     expect(out).toContain(next);
-    const chosen = await lift(members, '--order', 'down < up');
+    const chosen = await liftOrdered(members, 'down < up');
     expect(chosen.out.match(/\w+(?= never has an effect)/g)).toEqual(['down']);
   },
 );

@@ -9,7 +9,7 @@ import { compareFacts, type Fact } from '../../../src/engine/exec/value.ts';
 import { defaultSimulationOptions, simulate } from '../../../src/engine/sim/simulate.ts';
 import type { TraceEvent } from '../../../src/engine/sim/trace.ts';
 import { readClass } from '../../../src/frontends/lift/class/read.ts';
-import { type LiftOptions, lift } from '../../../src/frontends/lift/lift.ts';
+import { lift } from '../../../src/frontends/lift/lift.ts';
 import { updatesOf } from '../../../src/frontends/lift/model.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
 import { format } from '../../../src/language/syntax/format.ts';
@@ -62,8 +62,8 @@ function expectReply(program: Program, reply: Request, expected: Instance, seed:
   );
 }
 
-async function outcomeOf(source: Case, options: LiftOptions = {}) {
-  const result = await lift(source, solver, options);
+async function outcomeOf(source: Case) {
+  const result = await lift(source, solver);
   if (result.kind === 'err') throw new Error(result.error.message);
   return result.value;
 }
@@ -150,7 +150,9 @@ async function check(source: Case, seeds: readonly number[]): Promise<void> {
   let outcome = await outcomeOf(source);
   expect(outcome.verdict).toBe(source.verdict);
   if (outcome.verdict === 'needs-order') {
-    outcome = await outcomeOf(source, { order: outcome.orders[0]?.order ?? '' });
+    const tagged = `/** @order ${outcome.orders[0]?.order} */\n$&`;
+    const text = source.text.replace(/^ *(export )?(default )?class /m, tagged);
+    outcome = await outcomeOf({ ...source, text });
     expect(outcome.verdict).toBe('lifted');
   }
   if (outcome.verdict !== 'lifted') return;

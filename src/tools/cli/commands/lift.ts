@@ -2,7 +2,7 @@
 
 import { counted } from '../../../base/counted.ts';
 import { jsonText } from '../../../base/json-document.ts';
-import { type LiftOptions, lift, type Outcome } from '../../../frontends/lift/lift.ts';
+import { lift, type Outcome } from '../../../frontends/lift/lift.ts';
 import { withSolver } from '../../api/with-solver.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
@@ -10,7 +10,7 @@ import { type Failure, reportFailure, sourceError } from '../failure.ts';
 import { checkWritable, readText, writeAtomically } from '../input/files.ts';
 import { labelled, wrap } from '../terminal/layout.ts';
 
-export interface LiftFlags extends LiftOptions {
+export interface LiftFlags {
   readonly out?: string;
   readonly json: boolean;
 }
@@ -33,7 +33,7 @@ export async function liftCommand(
   const writable = flags.out === undefined ? undefined : checkWritable(flags.out, file);
   if (writable?.kind === 'err') return fail(writable.error);
   const { source } = input.value;
-  const result = await withSolver((solver) => lift(source, solver, flags));
+  const result = await withSolver((solver) => lift(source, solver));
   if (result.kind === 'err') return fail(sourceError([result.error], source));
   const outcome = result.value;
   if ('ir' in outcome && flags.out !== undefined) {
@@ -101,10 +101,7 @@ function details(
 /** Suggests an order for a class that was not lifted, or a log if no order helps. */
 function adviceFor(file: string, order: string | undefined): readonly string[] {
   if (order !== undefined) {
-    return [
-      `optimize lift ${file} --order "${order}"`,
-      `or write /** @order ${order} */ above the class.`,
-    ];
+    return [`Write /** @order ${order} */ above the class, and lift it again.`];
   }
   return [
     'Replicate the class with a log instead:',

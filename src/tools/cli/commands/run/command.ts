@@ -248,7 +248,7 @@ function finish(
       ...load?.rejected(),
       ...(history && { history }),
     };
-    const settings = { program: program.name, engine: flags.engine, durability, batching };
+    const settings = { program: program.name, engine: options.engine, durability, batching };
     const outcome = { folder, events, failures, killed, seconds, load: load && counts };
     out.write(runDocument({ ...settings, ...outcome }, supervisor.nodes));
   } else {
