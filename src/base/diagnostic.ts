@@ -5,9 +5,7 @@
  * example `src/language/syntax/messages.ts`. `diagnostic-text.ts` and `diagnostic-json.ts` format
  * the results.
  *
- * Code ranges: IR00xx lexical, IR01xx syntax, IR02xx names, IR03xx types and arity, IR04xx
- * stratification and time, IR05xx placement, IR06xx specifications, IR07xx unused declarations, RW
- * rewrites, PL plans, CM cost models, CF configuration.
+ * `npm run reference` lists all codes in docs/reference/diagnostics.md.
  */
 import { compareNumbers, compareStrings, inOrder, sorted } from './order.ts';
 import type { Source, Span } from './source.ts';
@@ -48,10 +46,15 @@ export type MessageText = {
   readonly help?: readonly string[];
 };
 
-/** The definition of one code. `title` describes it in general; `severity` defaults to `error`. */
-export type Message<Parameters> = {
+/** What docs/reference/diagnostics.md says about a code. `severity` defaults to `error`. */
+export type CodeDescription = {
   readonly title: string;
+  readonly remedy: string;
   readonly severity?: Severity;
+};
+
+/** The definition of one code. */
+export type Message<Parameters> = CodeDescription & {
   readonly render: (parameters: Parameters) => MessageText;
 };
 
@@ -69,22 +72,22 @@ export type Messages<Table extends ParameterTypes<Table>> = {
     span: Span | undefined,
     parameters: Table[Code],
   ) => Diagnostic;
-  /** Maps each code to its title, in table order. */
-  readonly titles: ReadonlyMap<string, string>;
+  /** Maps each code to its description, in table order. */
+  readonly descriptions: ReadonlyMap<string, CodeDescription>;
 };
 
 /**
  * Defines a message table. `Table` maps each code to the type of its parameters, so a code without
  * a text, a text without a code and wrong parameters are all compile errors:
  *
- *     defineMessages<{ IR0201: { name: string } }>()({ IR0201: { title: …, render: (p) => … } })
+ *     defineMessages<{ IR0201: { name: string } }>()({ IR0201: { title, remedy, render } })
  */
 export function defineMessages<Table extends ParameterTypes<Table>>(): (
   table: MessageTable<Table>,
 ) => Messages<Table> {
   return (table) => ({
     report: (code, span, parameters) => createDiagnostic(code, table[code], span, parameters),
-    titles: titlesOf(table),
+    descriptions: new Map(Object.entries<CodeDescription>(table)),
   });
 }
 
@@ -147,11 +150,4 @@ function truncate(text: string): string {
   if (text.length <= charactersMax) return text;
   const half = charactersMax / 2;
   return `${text.slice(0, half)} … ${text.slice(-half)}`;
-}
-
-function titlesOf<Table extends ParameterTypes<Table>>(
-  table: MessageTable<Table>,
-): ReadonlyMap<string, string> {
-  const rows: [string, Message<never>][] = Object.entries(table);
-  return new Map(rows.map(([code, message]) => [code, message.title]));
 }

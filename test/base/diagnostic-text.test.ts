@@ -38,6 +38,7 @@ const messages = defineMessages<{
 }>()({
   IR0201: {
     title: 'a relation that is not declared',
+    remedy: 'Correct it.',
     render: ({ name, near }) => ({
       message: `unknown relation \`${name}\``,
       label: 'not declared in this protocol',
@@ -46,6 +47,7 @@ const messages = defineMessages<{
   },
   IR0302: {
     title: 'an atom with the wrong number of columns',
+    remedy: 'Correct it.',
     render: ({ name, declared }) => ({
       message: `\`${name}\` takes 3 columns, but this atom gives 2`,
       label: 'missing `from: Acceptor`',
@@ -55,6 +57,7 @@ const messages = defineMessages<{
   },
   IR0401: {
     title: 'negation through recursion',
+    remedy: 'Correct it.',
     render: ({ from, to, back }) => ({
       message: 'negation inside a recursive cycle, so no evaluation order exists',
       label: `\`${from}\` needs the complete \`${to}\` ...`,
@@ -67,6 +70,7 @@ const messages = defineMessages<{
   },
   IR0503: {
     title: 'a read across roles',
+    remedy: 'Correct it.',
     render: ({ name, declared }) => ({
       message: `\`${name}\` lives on \`replica\``,
       notes: [{ message: 'placed here', span: declared }, { message: 'only channels cross roles' }],
@@ -74,11 +78,13 @@ const messages = defineMessages<{
   },
   IR0701: {
     title: 'a relation that nothing reads',
+    remedy: 'Correct it.',
     severity: 'warning',
     render: ({ name }) => ({ message: `nothing reads \`${name}\`` }),
   },
   CF0001: {
     title: 'an unknown parameter',
+    remedy: 'Correct it.',
     render: ({ name }) => ({
       message: `no parameter \`${name}\``,
       help: ['the program has: `f`'],

@@ -10,9 +10,14 @@ import {
 import { span } from '../../src/base/source.ts';
 
 const messages = defineMessages<{ A1: { name: string }; A2: { count: number } }>()({
-  A1: { title: 'a name', render: ({ name }) => ({ message: `name ${name}`, help: ['rename it'] }) },
+  A1: {
+    title: 'a name',
+    remedy: 'r',
+    render: ({ name }) => ({ message: `name ${name}`, help: ['rename it'] }),
+  },
   A2: {
     title: 'a count',
+    remedy: 'r',
     severity: 'warning',
     render: ({ count }) => ({ message: `${count} things` }),
   },
@@ -31,7 +36,7 @@ test('report fills in every field of a diagnostic', () => {
     parameters: { name: 'x' },
   });
   expect('span' in messages.report('A2', undefined, { count: 2 })).toBe(false);
-  expect([...messages.titles]).toEqual([
+  expect(Array.from(messages.descriptions, ([code, { title }]) => [code, title])).toEqual([
     ['A1', 'a name'],
     ['A2', 'a count'],
   ]);
@@ -46,12 +51,12 @@ test('a message that quotes a very long name is truncated', () => {
 test('mistakes in a table or a report do not compile', () => {
   // @ts-expect-error a code without a text
   defineMessages<{ A1: { name: string }; A2: object }>()({
-    A1: { title: 't', render: () => ({ message: 'm' }) },
+    A1: { title: 't', remedy: 'r', render: () => ({ message: 'm' }) },
   });
   defineMessages<{ A1: object }>()({
-    A1: { title: 't', render: () => ({ message: 'm' }) },
+    A1: { title: 't', remedy: 'r', render: () => ({ message: 'm' }) },
     // @ts-expect-error a text without a code
-    A2: { title: 't', render: () => ({ message: 'm' }) },
+    A2: { title: 't', remedy: 'r', render: () => ({ message: 'm' }) },
   });
   // @ts-expect-error an unknown code
   expect(() => messages.report('A9', undefined, {})).toThrow();

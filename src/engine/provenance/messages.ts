@@ -17,6 +17,7 @@ const listedMax = 12;
 export const queryMessages: Messages<QueryMessages> = defineMessages<QueryMessages>()({
   PV0001: {
     title: 'a malformed fact',
+    remedy: 'Write `name@node(..)`, with a constant or `_` for each column.',
     render: ({ expected, form }) => ({
       message: `expected ${expected}`,
       help: [`the form is \`${form}\`, with a constant or \`_\` for each column`],
@@ -24,6 +25,7 @@ export const queryMessages: Messages<QueryMessages> = defineMessages<QueryMessag
   },
   PV0002: {
     title: 'an unknown name in a fact',
+    remedy: 'Use a relation, channel or node that the message lists.',
     render: ({ what, name, known }) => ({
       message: `\`${name}\` is not ${what}`,
       help: [

@@ -1,6 +1,6 @@
 /** Runs an imported program briefly, and reports what keeps it from working. */
 
-import { type Diagnostic, defineMessages } from '../../base/diagnostic.ts';
+import { type Diagnostic, defineMessages, type Messages } from '../../base/diagnostic.ts';
 import { reachable } from '../../base/graph.ts';
 import type { RuntimeFault } from '../../engine/exec/fault.ts';
 import type { Machine } from '../../engine/exec/machine.ts';
@@ -21,10 +21,26 @@ type Remark = { readonly message: string; readonly help: string };
 
 const render = ({ message, help }: Remark) => ({ message, help: [help] });
 
-const messages = defineMessages<Record<'IM0001' | 'IM0002' | 'IM0003', Remark>>()({
-  IM0001: { title: 'the imported program does not settle', render },
-  IM0002: { title: 'a rule can never fire', severity: 'warning', render },
-  IM0003: { title: 'the simulation found something suspect', severity: 'warning', render },
+type Table = Record<'IM0001' | 'IM0002' | 'IM0003', Remark>;
+
+export const trialMessages: Messages<Table> = defineMessages<Table>()({
+  IM0001: {
+    title: 'the imported program does not settle',
+    remedy: 'Add a timer or a message to a rule of the cycle that keeps changing.',
+    render,
+  },
+  IM0002: {
+    title: 'a rule can never fire',
+    remedy: 'Check that the wiring file feeds every input of the rule.',
+    severity: 'warning',
+    render,
+  },
+  IM0003: {
+    title: 'the simulation found something suspect',
+    remedy: 'Run `optimize sim` on the import, and compare it with the source.',
+    severity: 'warning',
+    render,
+  },
 });
 
 const commands = 200;
@@ -54,7 +70,7 @@ function deadRules({ program, spans }: Checked, live: ReadonlySet<Clause>): read
     return dead.flatMap((clause) => {
       const names = [...new Set(neededBy(clause))].filter((name) => !roleNamed(program, name));
       const report = (message: string, help: string) =>
-        messages.report('IM0002', spans.clause(clause.id), { message, help });
+        trialMessages.report('IM0002', spans.clause(clause.id), { message, help });
       if (names.length > 1 && !names.some(isEmpty)) {
         return report(
           `this join can never fire: \`${names.join('` and `')}\` never hold in the same tick`,
@@ -80,11 +96,11 @@ function simulated({ program, spans }: Checked, live: ReadonlySet<Clause>): read
     const { channel, message } = oddity;
     const sender = sends.findLast(({ head }) => head.relation === channel)?.id ?? '';
     const help = '`optimize sim` shows the run';
-    return [messages.report('IM0003', spans.clause(sender), { message, help })];
+    return [trialMessages.report('IM0003', spans.clause(sender), { message, help })];
   }
   if (fault === null) {
     return [...unsent].map(([channel, id]) =>
-      messages.report('IM0003', spans.clause(id), {
+      trialMessages.report('IM0003', spans.clause(id), {
         message: `\`${channel}\` was never sent in a short simulation without faults`,
         help: 'check that its conditions can hold, and that the workload exercises them',
       }),
@@ -98,7 +114,7 @@ function simulated({ program, spans }: Checked, live: ReadonlySet<Clause>): read
   if (!isBusy && fault.kind !== 'tick-diverges') {
     const help = '`optimize sim` shows the run, and takes external functions with `--functions`';
     return [
-      messages.report('IM0003', span, {
+      trialMessages.report('IM0003', span, {
         message: `a short simulation stopped: ${fault.message}`,
         help,
       }),
@@ -111,7 +127,7 @@ function simulated({ program, spans }: Checked, live: ReadonlySet<Clause>): read
   const help =
     'a node takes input only when its facts stop changing; bound this cycle, or add a timer or a message to it';
   const message = isAtLimit ? atLimit : fault.message;
-  return [messages.report(mayEnd ? 'IM0003' : 'IM0001', span, { message, help })];
+  return [trialMessages.report(mayEnd ? 'IM0003' : 'IM0001', span, { message, help })];
 }
 
 interface Trial {

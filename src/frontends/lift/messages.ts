@@ -11,9 +11,14 @@ interface Table {
 }
 
 export const liftMessages: Messages<Table> = defineMessages<Table>()({
-  LF0001: { title: 'TypeScript syntax error', render: ({ problem }) => ({ message: problem }) },
+  LF0001: {
+    title: 'TypeScript syntax error',
+    remedy: 'Correct the class at the marked place.',
+    render: ({ problem }) => ({ message: problem }),
+  },
   LF0002: {
     title: 'construct outside the subset',
+    remedy: 'Rewrite it as the message says, or replicate the class with `--tolerate`.',
     render: ({ problem, help }) => ({
       message: problem,
       notes: [
@@ -27,6 +32,7 @@ export const liftMessages: Messages<Table> = defineMessages<Table>()({
   },
   LF0003: {
     title: 'value outside the subset',
+    remedy: 'Test for this case before the value is used.',
     render: ({ problem, calls }) => ({
       message: problem,
       notes: [{ message: `this happens in ${calls}` }],
@@ -35,6 +41,7 @@ export const liftMessages: Messages<Table> = defineMessages<Table>()({
   },
   LF0004: {
     title: 'invalid order',
+    remedy: 'Write `time`, a ranking such as `add < remove`, or both.',
     render: ({ problem }) => ({
       message: problem,
       help: [
@@ -44,6 +51,7 @@ export const liftMessages: Messages<Table> = defineMessages<Table>()({
   },
   LF0005: {
     title: 'the generated program differs from the class',
+    remedy: 'Write the methods of the listed calls in another way.',
     render: ({ problem, calls }) => ({
       message: problem,
       notes: [{ message: `this happens in ${calls}` }],

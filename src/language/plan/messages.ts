@@ -14,6 +14,7 @@ type PlanMessages = {
 export const planMessages: Messages<PlanMessages> = defineMessages<PlanMessages>()({
   PL0001: {
     title: 'a program without a workload',
+    remedy: 'Declare what clients send in a `workload` block.',
     render: ({ program }) => ({
       message: `\`${program}\` declares no workload, so there is no cost to optimize`,
       help: [
@@ -23,6 +24,7 @@ export const planMessages: Messages<PlanMessages> = defineMessages<PlanMessages>
   },
   PL0002: {
     title: 'a program that cannot be run',
+    remedy: 'Find the fault with `optimize sim`.',
     render: ({ program, fault }) => ({
       message: `\`${program}\` cannot be measured: ${fault}`,
       help: [
@@ -32,6 +34,7 @@ export const planMessages: Messages<PlanMessages> = defineMessages<PlanMessages>
   },
   PL0003: {
     title: 'a program that leaves commands unanswered',
+    remedy: 'Answer each command with the message that its `until` names.',
     render: ({ program, answered }) => ({
       message: `\`${program}\` leaves a workload command unanswered in a run without faults${answered === 0 ? '' : ` (after answering ${answered})`}`,
       help: [
@@ -69,6 +72,7 @@ const regenerateHelp = 'regenerate the plan: `optimize PROGRAM --out plan.json`'
 export const codecMessages: Messages<CodecMessages> = defineMessages<CodecMessages>()({
   PL0101: {
     title: 'a plan that is not JSON',
+    remedy: 'Name the file that `optimize PROGRAM --out FILE` wrote.',
     render: ({ file, problem }) => ({
       message: `${file} is not JSON: ${problem}`,
       help: ['a plan is the file that `optimize PROGRAM --out plan.json` writes'],
@@ -76,6 +80,7 @@ export const codecMessages: Messages<CodecMessages> = defineMessages<CodecMessag
   },
   PL0102: {
     title: 'a plan with the wrong schema',
+    remedy: 'Optimize the program again with this version.',
     render: ({ file, found, expected }) => ({
       message: `${file} has ${found === 'missing' ? 'no schema' : `the schema ${found}`}, expected "${expected}"`,
       help: ['regenerate the plan with this version: `optimize PROGRAM --out plan.json`'],
@@ -83,16 +88,19 @@ export const codecMessages: Messages<CodecMessages> = defineMessages<CodecMessag
   },
   PL0103: {
     title: 'a plan that lacks a required field',
+    remedy: 'Optimize the program again, and do not edit the plan.',
     render: ({ file, field }) => ({ message: `${file} lacks \`${field}\`` }),
   },
   PL0104: {
     title: 'a plan field with an invalid value',
+    remedy: 'Optimize the program again, and do not edit the plan.',
     render: ({ file, field, found, expected }) => ({
       message: `${file}: \`${field}\` is ${found}, expected ${expected}`,
     }),
   },
   PL0105: {
     title: 'a plan whose program was changed',
+    remedy: 'Optimize the program again, and do not edit the plan.',
     render: ({ file }) => ({
       message: `${file}: \`program.text\` does not match the hash in \`program.sha256\``,
       notes: [{ message: 'the proofs of a plan apply only to the original text' }],
@@ -101,6 +109,7 @@ export const codecMessages: Messages<CodecMessages> = defineMessages<CodecMessag
   },
   PL0106: {
     title: 'a plan that is not a deployment of its program',
+    remedy: 'Optimize the program again, and do not edit the plan.',
     render: ({ file, problem }) => ({
       message: `${file}: \`ir\` is not a plan of \`program.text\`: ${problem}`,
       help: [regenerateHelp],
@@ -108,6 +117,7 @@ export const codecMessages: Messages<CodecMessages> = defineMessages<CodecMessag
   },
   PL0107: {
     title: 'a plan that contradicts itself',
+    remedy: 'Optimize the program again, and do not edit the plan.',
     render: ({ file, field, found, expected }) => ({
       message: `${file}: \`${field}\` is ${found}, but the programs in the plan imply ${expected}`,
       help: [regenerateHelp],
@@ -115,6 +125,7 @@ export const codecMessages: Messages<CodecMessages> = defineMessages<CodecMessag
   },
   PL0108: {
     title: 'a plan that does not match its certificate',
+    remedy: 'Optimize the program again, and do not edit the plan.',
     render: ({ file, problem }) => ({
       message: `${file} does not match its certificate: ${problem}`,
       help: [regenerateHelp],
@@ -122,6 +133,7 @@ export const codecMessages: Messages<CodecMessages> = defineMessages<CodecMessag
   },
   PL0109: {
     title: 'a placement that does not fit its plan',
+    remedy: 'Optimize the program again, and do not edit the plan.',
     render: ({ file, problem }) => ({
       message: `${file}: \`plan.placement\` is wrong: ${problem}`,
       help: [regenerateHelp],

@@ -42,6 +42,7 @@ type Table = {
 export const costModelMessages: Messages<Table> = defineMessages<Table>()({
   CM0001: {
     title: 'a cost model that is not JSON',
+    remedy: 'Start from the file that `optimize calibrate` writes.',
     render: ({ file, problem }) => ({
       message: `${file} is not JSON: ${problem}`,
       help: ['a cost model is a JSON file; `cost-models/published.json` is one'],
@@ -49,12 +50,14 @@ export const costModelMessages: Messages<Table> = defineMessages<Table>()({
   },
   CM0002: {
     title: 'a cost model with the wrong schema',
+    remedy: 'Start from the file that `optimize calibrate` writes.',
     render: ({ file, found, expected }) => ({
       message: `${file} has ${found === 'missing' ? 'no schema' : `the schema ${found}`}, expected "${expected}"`,
     }),
   },
   CM0003: {
     title: 'a cost model that lacks a required term',
+    remedy: 'Add the term. One that costs nothing is 0.',
     render: ({ file, term, isCost }) => ({
       message: `${file} lacks \`${term}\``,
       help: [
@@ -66,6 +69,7 @@ export const costModelMessages: Messages<Table> = defineMessages<Table>()({
   },
   CM0004: {
     title: 'a cost model with an unknown term',
+    remedy: 'Correct the name, or remove the term.',
     render: ({ file, term, near }) => ({
       message: `${file} has the unknown term \`${term}\``,
       help: near === null ? [] : [`did you mean \`${near}\`?`],
@@ -73,12 +77,14 @@ export const costModelMessages: Messages<Table> = defineMessages<Table>()({
   },
   CM0005: {
     title: 'a cost model term with an invalid value',
+    remedy: 'Give a value of the kind that the message expects.',
     render: ({ file, term, found, expected }) => ({
       message: `${file}: \`${term}\` is ${found}, expected ${expected}`,
     }),
   },
   CM0006: {
     title: 'a cost model in which a program costs nothing',
+    remedy: 'Give a cost to `wake`, `send` or `fact`.',
     render: ({ program, model }) => ({
       message: `\`${program}\` has zero cost under the cost model \`${model}\`, so no plan is cheaper`,
       help: ['give a cost to `wake`, `send` or `fact`, which every program has'],
@@ -86,6 +92,7 @@ export const costModelMessages: Messages<Table> = defineMessages<Table>()({
   },
   CM0007: {
     title: 'too few machines or cores for a program',
+    remedy: 'Raise `--machines` or `--cores` to the values in the message.',
     render: ({ program, given, zones, processes, widest, fewest, withSameCores }) => {
       const cause =
         given.machines < widest.members
@@ -104,6 +111,7 @@ export const costModelMessages: Messages<Table> = defineMessages<Table>()({
   },
   CM0008: {
     title: 'no plan survives the loss of a zone',
+    remedy: 'Use more zones or more replicas, or relax to `--zones 1`.',
     render: ({ zones, enough, limitedBy: [role] }) => {
       const cause =
         role === undefined

@@ -14,6 +14,7 @@ type LatticeMessages = {
 export const latticeMessages: Messages<LatticeMessages> = defineMessages<LatticeMessages>()({
   RW0001: {
     title: 'a merge that violates a lattice law',
+    remedy: 'Make the merge associative, commutative and idempotent.',
     render: ({ lattice, law, example }) => ({
       message: `the merge of \`${lattice}\` isn't ${law}`,
       notes: [{ message: `for example: ${example}` }],
@@ -22,6 +23,7 @@ export const latticeMessages: Messages<LatticeMessages> = defineMessages<Lattice
   },
   RW0002: {
     title: 'a merge whose lattice laws are not proved',
+    remedy: 'Simplify the merge, or do without the rewrites that need the law.',
     severity: 'warning',
     render: ({ lattice, law, why }) => ({
       message: `the merge of \`${lattice}\` is not proved to be ${law}: ${why}`,

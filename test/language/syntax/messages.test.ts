@@ -291,7 +291,7 @@ test.each(rows)('%s is reported at `%s`', (code, caret, text) => {
 test('every code that program text can trigger has a test case', () => {
   const withoutText = ['IR0213', 'IR0214'];
   const tested = new Set([...rows.map(([code]) => code), ...withoutText]);
-  expect([...syntaxMessages.titles.keys()].filter((code) => !tested.has(code))).toEqual([]);
+  expect([...syntaxMessages.descriptions.keys()].filter((code) => !tested.has(code))).toEqual([]);
 });
 
 test('a syntax error hides no other errors and causes no follow-on errors', () => {

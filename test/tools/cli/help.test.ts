@@ -3,42 +3,49 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { allFlags } from '../../../src/tools/cli/catalog/command.ts';
+import { commands } from '../../../src/tools/cli/catalog/index.ts';
 import { root } from '../../support/files.ts';
 import { run } from './support.ts';
 
-const commands = [
-  'optimize',
-  'trace',
-  'emit',
-  'run',
-  'check',
-  'fmt',
-  'lsp',
-  'analyze',
-  'prove',
-  'verify',
-  'sim',
-  'explore',
-  'check-history',
-  'import',
-];
+function expectSmallScreen(text: string): void {
+  const lines = text.trimEnd().split('\n');
+  expect(lines.length).toBeLessThanOrEqual(24);
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
+}
 
-test('the help lists exactly the available commands and fits one screen', async () => {
+const listedIn = (text: string) => text.match(/(?<=^ {2})[a-z][a-z-]+(?= {2})/gm);
+
+test('the help leads with the main job, and fits one screen', async () => {
   const { status, out, err } = await run('--help');
   expect({ status, err }).toEqual({ status: 0, err: '' });
-  expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(40);
-  for (const command of commands) expect(out).toMatch(new RegExp(`^  ${command}\\b`, 'm'));
+  expectSmallScreen(out);
+  expect(listedIn(out)).toEqual(['optimize', 'trace', 'bench', 'prove', 'verify', 'sim', 'run']);
+  const omitted = commands.map(({ name }) => name).filter((name) => !out.includes(name));
+  expect(omitted).toEqual(['node', 'gateway', 'controller', 'lsp']);
 });
 
-test.each(commands)('the help of %s has examples and the exit statuses', async (command) => {
-  const { status, out } = await run(command, '--help');
-  expect(status).toBe(0);
-  // The default command is called without its name.
-  const example = command === 'optimize' ? '\n  optimize ' : `\n  optimize ${command} `;
-  expect(out.split(example).length).toBeGreaterThanOrEqual(3);
-  expect(out).toContain('Exit status: 0 yes, 1 the answer is no');
-  expect((await run('help', command)).out).toBe(out);
+test('`help --all` lists every command and the exit statuses', async () => {
+  const { out } = await run('help', '--all');
+  expect(listedIn(out)).toEqual(commands.map(({ name }) => name));
+  expect(out).toContain('Exit status:');
 });
+
+test.each(commands)(
+  'the help of $name fits one screen, and --all has every flag',
+  async (command) => {
+    const { name } = command;
+    const { status, out } = await run(name, '--help');
+    expect(status).toBe(0);
+    expectSmallScreen(out);
+    expect(out).toContain('Examples:\n  optimize ');
+    expect((await run('help', name)).out).toBe(out);
+    const all = (await run('help', name, '--all')).out;
+    const listed = all.match(/(?<=^ {2}(-\w, )?--)[\w-]+/gm) ?? [];
+    expect(listed).toEqual(allFlags(command).map((flag) => flag.name));
+    expect((await run(name, '--help', '--all')).out).toBe(all);
+  },
+);
 
 test('--version prints the package version', async () => {
   expect(await run('--version')).toEqual({ status: 0, out: '0.1.0\n', err: '' });
@@ -80,7 +87,7 @@ test('the help does not load the compiler', () => {
       loaded.add(join(path, '..', target));
     }
   }
-  expect(loaded).toContain('src/tools/cli/commands/bench/options.ts');
-  const compiler = /^(rules|src\/(syntax|analysis|egraph|smt|rewrite|extract|sim|verify))\//;
+  expect(loaded).toContain('src/tools/cli/catalog/main-job.ts');
+  const compiler = /^(rules|src\/(language\/syntax|egraph|proof|optimizer|engine|service))\//;
   expect([...loaded].filter((path) => compiler.test(path))).toEqual([]);
 });

@@ -2,7 +2,7 @@
  * Client histories: invocations and responses in real-time order, and the operations that they
  * form. The terms follow Jepsen (docs/explanations/testing.md#client-histories).
  */
-import type { Diagnostic } from '../../../base/diagnostic.ts';
+import { type Diagnostic, defineMessages, type Messages } from '../../../base/diagnostic.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { type ClientValue, printClientValue } from './value.ts';
 
@@ -114,18 +114,17 @@ function unanswered({ event, at }: Started): readonly ClientOperation[] {
   return [{ ...request, ...(event.f === 'txn' ? { actions } : {}), invoked: at, returned: null }];
 }
 
+type Table = { JU0001: { line: number; problem: string } };
+
+export const historyMessages: Messages<Table> = defineMessages<Table>()({
+  JU0001: {
+    title: 'a malformed client history',
+    remedy: 'Correct the named line, or the recorder that wrote it.',
+    render: ({ line, problem }) => ({ message: `line ${line}: ${problem}` }),
+  },
+});
+
 /** Builds the diagnostic for a malformed history. */
 export function lineError(line: number, message: string): Result<never, readonly Diagnostic[]> {
-  return err([
-    {
-      code: 'JU0001',
-      severity: 'error',
-      message: `line ${line}: ${message}`,
-      label: '',
-      labels: [],
-      notes: [],
-      help: [],
-      parameters: { line },
-    },
-  ]);
+  return err([historyMessages.report('JU0001', undefined, { line, problem: message })]);
 }

@@ -1,6 +1,6 @@
 /** The diagnostics of the Dedalus importer, in the range DD00xx. */
 
-import { type Diagnostic, defineMessages } from '../../../base/diagnostic.ts';
+import { type Diagnostic, defineMessages, type Messages } from '../../../base/diagnostic.ts';
 import { didYouMean } from '../../../base/suggest.ts';
 import { located, type Origin } from '../importer.ts';
 
@@ -43,13 +43,15 @@ const alternatives: Readonly<Record<Impurity, string>> = {
   state: 'keep the state in a relation with `:+`, and number facts with `index()`',
 };
 
-const messages = defineMessages<Table>()({
+export const dedalusMessages: Messages<Table> = defineMessages<Table>()({
   DD0001: {
     title: 'a syntax error in a Dedalus program',
+    remedy: 'Correct the source at the marked place.',
     render: ({ expected, found }) => ({ message: `expected ${expected}, found ${found}` }),
   },
   DD0002: {
     title: 'no Dedalus program',
+    remedy: 'Name Rust files with a `datalog!` string, or files of Dedalus text.',
     render: ({ files }) => ({
       message: `there is no Dedalus rule in ${files.join(', ')}`,
       help: ['name Rust files with a `datalog!` string, or files of Dedalus text'],
@@ -57,6 +59,7 @@ const messages = defineMessages<Table>()({
   },
   DD0003: {
     title: 'a relation that is neither declared nor derived',
+    remedy: 'Declare it with `.input` or `.async`, or add a rule.',
     render: ({ name, known }) => ({
       message: `\`${name}\` is neither declared nor derived`,
       help: [...didYouMean(name, known), 'declare it with `.input` or `.async`, or add a rule'],
@@ -64,6 +67,7 @@ const messages = defineMessages<Table>()({
   },
   DD0004: {
     title: 'a construct without a faithful translation',
+    remedy: 'Use the alternative that the message gives.',
     render: ({ what, why, instead }) => ({
       message: `${what} cannot be imported`,
       notes: [{ message: why }],
@@ -72,6 +76,7 @@ const messages = defineMessages<Table>()({
   },
   DD0005: {
     title: 'a pipeline that is no function of each fact',
+    remedy: 'Replace the pipeline in the wiring file.',
     render: ({ name, impurity, form }) => ({
       message: `\`${name}\` cannot be imported: its pipeline ${effects[impurity]}`,
       notes: [{ message: 'a tick depends only on its messages, its timers and stored facts' }],
@@ -80,10 +85,12 @@ const messages = defineMessages<Table>()({
   },
   DD0010: {
     title: 'a malformed wiring file',
+    remedy: 'Correct the entry of the wiring file that the message names.',
     render: ({ problem, help }) => ({ message: problem, help }),
   },
   DD0011: {
     title: 'an unknown name in the wiring file',
+    remedy: 'Use one of the listed names, or remove the entry.',
     render: ({ kind, name, known }) => ({
       message: `there is no ${kind} \`${name}\``,
       help: [
@@ -94,10 +101,12 @@ const messages = defineMessages<Table>()({
   },
   DD0012: {
     title: 'something that the wiring file must say',
+    remedy: 'Add the entry that the message shows.',
     render: ({ what, help }) => ({ message: `the wiring file does not say ${what}`, help: [help] }),
   },
   DD0020: {
     title: 'a rule that may send in every tick',
+    remedy: 'Set `resend` of the role in the wiring file to a period in ms, or to `never`.',
     severity: 'warning',
     render: ({ name, role, timer }) => ({
       message: `this rule may hold without input, and would then send \`${name}\` in every tick`,
@@ -111,6 +120,7 @@ const messages = defineMessages<Table>()({
   },
   DD0021: {
     title: 'numbers that follow another order',
+    remedy: 'Check that the program needs only distinct numbers from `index()`.',
     severity: 'warning',
     render: () => ({
       message: '`index()` now numbers the facts of a tick by value, not by arrival',
@@ -119,6 +129,7 @@ const messages = defineMessages<Table>()({
   },
   DD0022: {
     title: 'a replaced pipeline',
+    remedy: 'Check that the program does not rely on the effect of the original pipeline.',
     severity: 'warning',
     render: ({ name, impurity }) => ({
       message: `the pipeline of \`${name}\` ${effects[impurity]}, and its replacement does not`,
@@ -126,6 +137,7 @@ const messages = defineMessages<Table>()({
   },
   DD0023: {
     title: 'a rule that needs two timers at once',
+    remedy: 'Give both inputs the same period in the wiring file.',
     severity: 'warning',
     render: ({ timers }) => ({
       message: `this rule needs ${timers.map((name) => `\`${name}\``).join(' and ')} in the same tick`,
@@ -135,6 +147,7 @@ const messages = defineMessages<Table>()({
   },
   DD0025: {
     title: 'a remainder that may have another sign',
+    remedy: 'Check that the left side of `%` is never negative.',
     severity: 'warning',
     render: () => ({
       message: '`%` of a negative difference is negative in Rust, and is not here',
@@ -143,6 +156,7 @@ const messages = defineMessages<Table>()({
   },
   DD0026: {
     title: 'a cycle that may never settle',
+    remedy: 'Add a timer or a message to a rule of the cycle that keeps changing.',
     severity: 'warning',
     render: ({ name }) => ({
       message: `the facts of \`${name}\` may come and go forever without input`,
@@ -154,6 +168,7 @@ const messages = defineMessages<Table>()({
   },
   DD0024: {
     title: 'a program without a role',
+    remedy: 'Add a role with this file to the wiring file.',
     severity: 'warning',
     render: () => ({
       message: 'no role of the wiring file runs this program, so it is left out',
@@ -168,6 +183,6 @@ export function report<Code extends keyof Table>(
   origin: Origin | undefined,
   parameters: Table[Code],
 ): Diagnostic {
-  const diagnostic = messages.report(code, undefined, parameters);
+  const diagnostic = dedalusMessages.report(code, undefined, parameters);
   return origin === undefined ? diagnostic : located(diagnostic, origin);
 }

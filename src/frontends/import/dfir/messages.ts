@@ -15,18 +15,37 @@ type Table = {
 };
 
 export const dfirMessages: Messages<Table> = defineMessages<Table>()({
-  DF0001: { title: 'the Rust or DFIR source is malformed', render: remark },
+  DF0001: {
+    title: 'the Rust or DFIR source is malformed',
+    remedy: 'Correct the source at the marked place.',
+    render: remark,
+  },
   DF0002: {
     title: 'a construct has no faithful translation',
+    remedy: 'Use the alternative that the message gives.',
     render: ({ what, why, instead }) => ({
       message: `${what} cannot be imported`,
       notes: [{ message: why }],
       help: [instead],
     }),
   },
-  DF0003: { title: 'the wiring file of a DFIR program is invalid', render: remark },
-  DF0004: { title: 'the import assumed something', severity: 'warning', render: remark },
-  DF0005: { title: 'the import differs from DFIR', severity: 'warning', render: remark },
+  DF0003: {
+    title: 'the wiring file of a DFIR program is invalid',
+    remedy: 'Correct the entry of the wiring file that the message names.',
+    render: remark,
+  },
+  DF0004: {
+    title: 'the import assumed something',
+    remedy: 'Check the assumption, and override it in the wiring file if it is wrong.',
+    severity: 'warning',
+    render: remark,
+  },
+  DF0005: {
+    title: 'the import differs from DFIR',
+    remedy: 'Check that the program does not rely on the difference.',
+    severity: 'warning',
+    render: remark,
+  },
 });
 
 export const NO_PRINTING = 'printing is left out';

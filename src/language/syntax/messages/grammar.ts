@@ -35,6 +35,7 @@ export type GrammarTable = {
 export const grammarMessages: MessageTable<GrammarTable> = {
   IR0001: {
     title: 'invalid character',
+    remedy: 'Use only ASCII letters, digits and operators outside strings and comments.',
     render: ({ found }) => ({
       message: `invalid character ${quoteCharacters(found)}`,
       help: [
@@ -44,6 +45,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0002: {
     title: 'unterminated string',
+    remedy: 'Close the string on the same line.',
     render: () => ({
       message: 'this string has no closing quote',
       label: 'the line ends inside the string',
@@ -52,6 +54,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0003: {
     title: 'unknown escape sequence',
+    remedy: 'Use the escapes of JSON.',
     render: () => ({
       message: 'this string contains an unknown escape sequence',
       help: ['use the escapes of JSON, such as `\\"`, `\\\\`, `\\n`, `\\t`, `\\r` and `\\u00e9`'],
@@ -59,6 +62,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0004: {
     title: 'integer too large',
+    remedy: 'Keep integers below 2^53.',
     render: ({ digits }) => ({
       message: `the integer ${digits.length > 30 ? `${digits.slice(0, 27)}...` : digits} is too large`,
       help: [`the largest integer is ${Number.MAX_SAFE_INTEGER}`],
@@ -66,6 +70,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0005: {
     title: 'letters in a number',
+    remedy: 'Start a name with a letter or `_`.',
     render: ({ word }) => ({
       message: `\`${word}\` is neither an integer nor a name`,
       help: ['a name must start with a letter or `_`'],
@@ -73,6 +78,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0006: {
     title: 'unsupported comment syntax',
+    remedy: 'Start a comment with `//`.',
     render: ({ sign }) => ({
       message: `comments cannot start with \`${sign}\``,
       help: ['write `// ..`, which extends to the end of the line'],
@@ -80,6 +86,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0007: {
     title: 'half a character in a string',
+    remedy: 'Write the character itself, or both halves of its surrogate pair.',
     render: () => ({
       message: 'this string contains half of a surrogate pair, which is not a character',
       help: ['write the character itself, or both halves together, as in `\\ud83d\\ude00`'],
@@ -87,6 +94,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0101: {
     title: 'unexpected token',
+    remedy: 'Write what the message expects at this place.',
     render: ({ expected, found, help }) => ({
       message: `expected ${expected}, found ${found}`,
       label: `expected ${expected}`,
@@ -95,6 +103,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0102: {
     title: 'unclosed bracket',
+    remedy: 'Close the bracket that the message marks.',
     render: ({ what, opened, closer }) => ({
       message: `${what} is not closed`,
       label: `expected \`${closer}\` before this`,
@@ -103,6 +112,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0103: {
     title: 'nesting too deep',
+    remedy: 'Move a subexpression into a variable or a function.',
     render: ({ limit }) => ({
       message: `this is nested more than ${limit} levels deep`,
       help: ['move a subexpression into a variable (`x = ..`) or a function'],
@@ -110,6 +120,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0104: {
     title: 'keyword used as a name',
+    remedy: 'Choose another name.',
     render: ({ word, what }) => ({
       message: `\`${word}\` is a keyword and cannot be the name of ${what}`,
       help: [`choose another name, such as \`${word}_\``],
@@ -117,6 +128,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0105: {
     title: 'missing comma',
+    remedy: 'Separate literals with commas.',
     render: ({ found }) => ({
       message: `expected \`,\` or the end of the clause, found ${found}`,
       help: [
@@ -126,6 +138,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0106: {
     title: 'clause outside a role',
+    remedy: 'Move the clause into the role that should run it.',
     render: ({ relation }) => ({
       message: `this clause for \`${relation}\` is outside any role`,
       help: ['move it into the block of the role that should run it'],
@@ -133,6 +146,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0107: {
     title: 'clause without `:-`, `:+` or `:~`',
+    remedy: 'Add a body, or write `init` before an initial fact.',
     render: ({ relation, found }) => ({
       message: `expected \`:-\`, \`:+\` or \`:~\` after the head \`${relation}(..)\`, found ${found}`,
       help: [
@@ -143,6 +157,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0108: {
     title: '`not` instead of `!`',
+    remedy: 'Write `!relation(..)`.',
     render: ({ relation }) => ({
       message: 'negation is written `!`, not `not`',
       help: [`write \`!${relation}(..)\``],
@@ -150,6 +165,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0109: {
     title: 'punctuation after a clause',
+    remedy: 'Remove it. A clause ends where the next one begins.',
     render: ({ found }) => ({
       message: `unexpected \`${found}\` after a clause or declaration`,
       help: ['remove it: a clause ends where the next one begins'],
@@ -157,6 +173,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0110: {
     title: 'chained comparison',
+    remedy: 'Write `a < b, b < c`.',
     render: () => ({
       message: 'comparisons cannot be chained',
       help: ['write `a < b, b < c`, or `a < b && b < c` inside an expression'],
@@ -164,6 +181,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0111: {
     title: '`=` instead of `==`',
+    remedy: 'Write `==` to compare.',
     render: ({ found }) => ({
       message: '`=` defines a variable, but its left side is not a variable',
       help: [`write \`${found} == ..\` to compare`],
@@ -171,6 +189,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0112: {
     title: 'program without a role or clause',
+    remedy: 'Declare at least one role with a clause.',
     render: ({ missing }) => ({
       message: `the program has no ${missing}`,
       help: [
@@ -182,6 +201,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0113: {
     title: 'repeated or conflicting channel flag',
+    remedy: 'Give each flag once. `reliable` excludes `lossy` and `duplicating`.',
     render: ({ flag, first }) => ({
       message: `\`${flag}\` contradicts or repeats an earlier flag`,
       labels: [{ span: first, message: 'first given here' }],
@@ -194,6 +214,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0114: {
     title: 'unknown declaration keyword',
+    remedy: 'Start with a keyword such as `role`, `channel` or `param`.',
     render: ({ found, nearest }) => ({
       message: `expected a declaration, found \`${found}\``,
       help: [
@@ -205,6 +226,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0115: {
     title: 'aggregate in a clause body',
+    remedy: 'Derive the aggregate in the head of another clause.',
     render: ({ aggregate }) => ({
       message: `the aggregate \`${aggregate}<..>\` is allowed only in the head of a clause`,
       help: [
@@ -214,6 +236,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0117: {
     title: 'trailing comma',
+    remedy: 'Remove the comma, or add a literal.',
     render: () => ({
       message: 'this clause ends with a comma',
       label: 'expected a literal after this comma',
@@ -222,6 +245,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0118: {
     title: 'misplaced `cost`',
+    remedy: 'Write `cost` once, directly after `extern`.',
     render: ({ isExtern }) =>
       isExtern
         ? {
@@ -237,6 +261,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0119: {
     title: 'invalid `method`',
+    remedy: 'Pass the `.ts` file instead of editing the generated program.',
     render: () => ({
       message: 'this string does not describe a method',
       help: ['the compiler writes it for a class; pass the `.ts` file instead of editing it'],
@@ -244,6 +269,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
   },
   IR0116: {
     title: 'unknown workload entry',
+    remedy: 'Use one of the names that the message suggests.',
     render: ({ word, nearest, known }) => ({
       message: `unknown workload entry \`${word}\``,
       help: [nearest === null ? `expected one of ${known}` : `did you mean \`${nearest}\`?`],

@@ -73,6 +73,7 @@ const unboundHelp: Readonly<Record<UnboundUse, string>> = {
 export const nameMessages: MessageTable<NameTable> = {
   IR0201: {
     title: 'unknown relation',
+    remedy: 'Correct the name, or declare the relation in this role.',
     render: ({ name, role, builtin, nearest, declared }) => ({
       message: `unknown relation \`${name}\``,
       label: builtin
@@ -91,6 +92,7 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0202: {
     title: 'unknown type',
+    remedy: 'Correct the name, or declare it.',
     render: ({ name, nearest }) => ({
       message: `unknown type \`${name}\``,
       help:
@@ -103,6 +105,7 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0203: {
     title: 'unknown role',
+    remedy: 'Correct the name, or declare it.',
     render: ({ name, roles }) => ({
       message: `unknown role \`${name}\``,
       help: didYouMean(name, roles),
@@ -110,6 +113,7 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0204: {
     title: 'unknown function',
+    remedy: 'Correct the name, or declare it.',
     render: ({ name, nearest }) => ({
       message: `unknown function \`${name}\``,
       help:
@@ -120,6 +124,7 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0205: {
     title: 'duplicate declaration',
+    remedy: 'Rename or remove one of the declarations.',
     render: ({ name, first }) => ({
       message: `\`${name}\` is declared twice`,
       labels: [{ span: first, message: 'first declared here' }],
@@ -128,6 +133,7 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0206: {
     title: 'built-in function redeclared',
+    remedy: 'Choose another name.',
     render: ({ name }) => ({
       message: `\`${name}\` is the name of a built-in function`,
       help: ['choose another name'],
@@ -135,6 +141,7 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0207: {
     title: 'second `workload` or `history` block',
+    remedy: 'Merge the two blocks.',
     render: ({ first }) => ({
       message: 'a program can have only one `workload` block and one `history` block',
       labels: [{ span: first, message: 'the first block is here' }],
@@ -143,6 +150,7 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0208: {
     title: 'unknown column',
+    remedy: 'Use one of the names that the message suggests.',
     render: ({ name, columns }) => ({
       message: `unknown column \`${name}\``,
       help:
@@ -153,6 +161,7 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0209: {
     title: '`init` or `persist` without a matching relation',
+    remedy: 'Correct the name, or declare the relation in this role.',
     render: ({ name, role, nearest }) => ({
       message: `\`${name}\` is not a relation of role \`${role}\``,
       help: nearest === null ? [] : [`did you mean \`${nearest}\`?`],
@@ -160,6 +169,7 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0210: {
     title: 'unbound variable',
+    remedy: 'Bind the variable in a positive atom of the body, or with `=`.',
     render: ({ name, use }) => ({
       message: `the variable \`${name}\` is not bound`,
       label: unboundLabels[use],
@@ -168,6 +178,7 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0211: {
     title: 'variable bound twice',
+    remedy: 'Write `==` to compare.',
     render: ({ name }) => ({
       message: `\`${name}\` is already bound, so \`=\` cannot define it`,
       help: [`write \`${name} == ..\` to compare`],
@@ -175,6 +186,7 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0213: {
     title: 'unknown parameter',
+    remedy: 'Use one of the names that the message suggests.',
     render: ({ name, nearest, known }) => {
       const message = `the program has no parameter \`${name}\``;
       if (nearest !== null) return { message, help: [`did you mean \`${nearest}\`?`] };
@@ -185,12 +197,14 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0214: {
     title: 'parameter value is not an integer',
+    remedy: 'Give the parameter an integer.',
     render: ({ name, value }) => ({
       message: `the parameter \`${name}\` must be an integer, not ${value}`,
     }),
   },
   IR0215: {
     title: 'cyclic definition',
+    remedy: 'Break the cycle. Keep recursive data in a relation.',
     render: ({ kind, cycle }) => ({
       message: `the ${kind} \`${cycle[0] ?? ''}\` is defined in terms of itself`,
       notes: [{ message: `cycle: ${cycle.join(' -> ')}` }],
@@ -202,6 +216,7 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0216: {
     title: 'assignment to a parameter or variant',
+    remedy: 'Write `==` to compare.',
     render: ({ name, kind }) => ({
       message: `\`${name}\` is a ${kind} of ${kind === 'variant' ? 'an enum' : 'the program'}, so \`=\` cannot define it`,
       help: [`write \`${name} == ..\` to compare`],
@@ -209,6 +224,7 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0217: {
     title: 'imported file cannot be read',
+    remedy: 'Correct the path, which is relative to the importing file.',
     render: ({ path, reason, nearest }) => ({
       message: `cannot import \`${path}\``,
       label: reason,
@@ -221,6 +237,7 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0218: {
     title: 'import cycle',
+    remedy: 'Remove the import. All files of a program share their declarations.',
     render: ({ path, imports }) => ({
       message: `importing \`${path}\` here closes a cycle`,
       notes: [{ message: imports.join(', ') }],
@@ -229,6 +246,7 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0219: {
     title: 'unknown field or variant',
+    remedy: 'Use one of the names that the message suggests.',
     render: ({ name, type, kind, known }) => ({
       message: `\`${type}\` has no ${kind} \`${name}\``,
       help: [...didYouMean(name, known), `its ${kind}s are ${quotedList(known, ', ')}`],
@@ -236,6 +254,7 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0220: {
     title: 'ambiguous variant or record',
+    remedy: 'Name the type, as the message shows.',
     render: ({ name, choices }) => ({
       message: `\`${name}\` fits several types`,
       help: [`write ${quotedList(choices, ' or ')}`],

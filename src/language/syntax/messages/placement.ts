@@ -41,6 +41,7 @@ export type PlacementTable = {
 export const placementMessages: MessageTable<PlacementTable> = {
   IR0501: {
     title: 'external role with a block',
+    remedy: 'Remove `external` or the block.',
     render: ({ role }) => ({
       message: `the external role \`${role}\` cannot have a block`,
       help: ['remove `external` or the block; the workload describes what external roles send'],
@@ -48,6 +49,7 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0502: {
     title: 'channel derived like a relation',
+    remedy: 'Send the message with `:~`.',
     render: ({ name, kind, declared }) => ({
       message: `\`${name}\` is a channel, so it must be sent with \`:~\``,
       label: `\`${kind === 'now' ? ':-' : ':+'}\` can only derive a relation of this role`,
@@ -57,6 +59,7 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0503: {
     title: 'relation of another role',
+    remedy: 'Send the facts over a channel.',
     render: ({ name, role, owner, columns, declared }) => {
       const list = columns.map((column) => `${column.name}: ${printType(column.type)}`).join(', ');
       const channel = `channel ${name}Sent(${list}): ${owner} -> ${role}`;
@@ -71,6 +74,7 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0504: {
     title: 'channel read by the wrong role',
+    remedy: 'Declare a channel to this role.',
     render: ({ name, role, from, to, declared }) => ({
       message: `\`${name}\` is received by \`${to}\`, not by \`${role}\``,
       label: `read in \`${role}\``,
@@ -82,6 +86,7 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0505: {
     title: 'channel sent by the wrong role',
+    remedy: 'Declare a channel from this role.',
     render: ({ name, role, from, declared }) => ({
       message: `\`${name}\` is sent by \`${from}\`, not by \`${role}\``,
       label: `sent from \`${role}\``,
@@ -91,6 +96,7 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0506: {
     title: 'message without a destination',
+    remedy: 'Name the receiver: `name@x(..) :~ ..`.',
     render: ({ name, to }) => ({
       message: `the message \`${name}\` has no destination`,
       label: 'expected `@` and the id of the receiver',
@@ -99,6 +105,7 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0507: {
     title: 'destination on a relation',
+    remedy: 'Remove the `@`, or declare a channel.',
     render: ({ name }) => ({
       message: `\`${name}\` is not a channel, so it cannot have a destination`,
       help: ['remove `@..`, or declare a channel and send on it with `:~`'],
@@ -106,6 +113,7 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0508: {
     title: 'message without a channel',
+    remedy: 'Declare the channel, or derive a relation with `:-` or `:+`.',
     render: ({ name, isOwn, channels }) => {
       if (isOwn) {
         return {
@@ -123,6 +131,7 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0509: {
     title: 'missing route to a partitioned role',
+    remedy: 'Add `by (..)` to the channel.',
     render: ({ name, to, columns }) => ({
       message: `role \`${to}\` is partitioned, but channel \`${name}\` has no \`by\` to select a partition`,
       help: [
@@ -132,6 +141,7 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0510: {
     title: 'route to an unpartitioned role',
+    remedy: 'Remove `by (..)`, or give the role `parts`.',
     render: ({ name, to }) => ({
       message: `channel \`${name}\` has a \`by\`, but role \`${to}\` is not partitioned`,
       help: [`remove \`by (..)\`, or declare \`role ${to} .. parts N\``],
@@ -139,6 +149,7 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0511: {
     title: 'invalid role declaration',
+    remedy: 'Remove the size, `of` or `parts` that the message names.',
     render: ({ name, of, problem }) =>
       match(problem)
         .with('external', () => ({
@@ -161,6 +172,7 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0513: {
     title: 'channel between external roles',
+    remedy: 'Remove the channel, or connect it to a role with clauses.',
     render: ({ name }) => ({
       message: `both ends of \`${name}\` are external roles, so no clause can use it`,
       help: ['remove the channel, or connect one end to a role with clauses'],
@@ -168,6 +180,7 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0514: {
     title: '`stale` on a channel that is not an output',
+    remedy: 'Move `stale` to the channel that answers the client.',
     render: ({ name, to }) => ({
       message: `\`${name}\` goes to \`${to}\`, but only an output to clients can be \`stale\``,
       help: ['move `stale` to the channel that carries the answer to the client'],
@@ -175,6 +188,7 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0515: {
     title: '`groups` on an external role or a component',
+    remedy: 'Remove `groups`.',
     render: ({ name, of }) => ({
       message: `the ${of === null ? 'external role' : 'component'} \`${name}\` cannot have \`groups\``,
       help: [
@@ -186,6 +200,7 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0516: {
     title: '`groups` without a parameter',
+    remedy: 'Declare the number of groups with `param`.',
     render: ({ name, known }) => ({
       message: `unknown parameter \`${name}\``,
       help: [...didYouMean(name, known), `declare the number of groups: \`param ${name} = 2\``],
@@ -193,6 +208,7 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0517: {
     title: 'channel from clients to a role with groups',
+    remedy: 'Send to a role without groups, which forwards the message.',
     render: ({ name, from, to }) => ({
       message: `\`${name}\` goes from the external role \`${from}\` to \`${to}\`, which has groups`,
       help: ['send it to a role without groups, which selects the group and forwards the message'],
@@ -200,6 +216,7 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0518: {
     title: 'missing group column',
+    remedy: 'Add a first `int` column that selects the group.',
     render: ({ name, from, to }) => ({
       message: `\`${name}\` enters the groups of \`${to}\`, so its first column must be an \`int\``,
       help: [

@@ -26,6 +26,7 @@ export type ReplicationTable = {
 export const replicationMessages: MessageTable<ReplicationTable> = {
   IR0801: {
     title: 'role is not a single process',
+    remedy: 'Declare the role `sequential`, without a size or partitions.',
     render: ({ role, construct, has }) => ({
       message: `\`${construct}\` needs a role that is one process, but \`${role}\` has ${has}`,
       help: [
@@ -37,6 +38,7 @@ export const replicationMessages: MessageTable<ReplicationTable> = {
   },
   IR0802: {
     title: 'unknown log',
+    remedy: 'Use `paxos`, `raft` or `vr`, or declare the log in a file of its name.',
     render: ({ name, path, unreadable }) => {
       const lacking = name === null ? 'exactly one log' : `\`log ${name}<T>\``;
       return {
@@ -51,6 +53,7 @@ export const replicationMessages: MessageTable<ReplicationTable> = {
   },
   IR0803: {
     title: 'incomplete log',
+    remedy: 'Declare it as the message shows.',
     render: ({ log, missing, declaration }) => ({
       message: `the log \`${log}\` lacks ${missing}`,
       help: [`declare ${declaration}`],
@@ -58,6 +61,7 @@ export const replicationMessages: MessageTable<ReplicationTable> = {
   },
   IR0804: {
     title: 'log reads its payload',
+    remedy: 'Only store, send and compare payloads.',
     render: ({ log, payload }) => ({
       message: `the log \`${log}\` must not look inside a value of its type \`${payload}\``,
       help: ['only store, send and compare such values; keep what you need in a column of its own'],
@@ -65,6 +69,7 @@ export const replicationMessages: MessageTable<ReplicationTable> = {
   },
   IR0805: {
     title: '`once` channel without client and request id',
+    remedy: 'Use `once` on requests of clients that start with the client and an id.',
     render: ({ name, from, isFromClient }) => ({
       message: isFromClient
         ? `the \`once\` channel \`${name}\` must start with the client and the request id`
@@ -78,6 +83,7 @@ export const replicationMessages: MessageTable<ReplicationTable> = {
   },
   IR0806: {
     title: 'reply of a `once` request cannot be stored',
+    remedy: 'Let the same role send the reply, with the id of the request.',
     render: ({ request, role, reply, from, declared }) => ({
       message:
         from === role
@@ -93,6 +99,7 @@ export const replicationMessages: MessageTable<ReplicationTable> = {
   },
   IR0807: {
     title: 'nothing to replicate',
+    remedy: 'Write the service as one role with state, or remove `--tolerate` and `--log`.',
     render: () => ({
       message: 'no role can be replicated, because none has both a single member and state',
       label: 'a role has state if it keeps facts with `:+` or `persist`',
@@ -101,6 +108,7 @@ export const replicationMessages: MessageTable<ReplicationTable> = {
   },
   IR0808: {
     title: 'channel promises more than a replicated role can keep',
+    remedy: 'Remove the flag. Let the sender retry, and the receiver tolerate duplicates.',
     render: ({ name, role, promise }) => ({
       message: `the channel \`${name}\` of the replicated role \`${role}\` cannot be \`${promise}\``,
       label: 'a log and its replicas may lose, repeat and reorder messages',
@@ -109,6 +117,7 @@ export const replicationMessages: MessageTable<ReplicationTable> = {
   },
   IR0809: {
     title: 'declaration on the wrong side of a log',
+    remedy: 'Keep ports inside the log, and the declarations of the service outside.',
     render: ({ what, where }) => ({
       message: `${what} cannot stand ${where} a log`,
       help: [
@@ -118,6 +127,7 @@ export const replicationMessages: MessageTable<ReplicationTable> = {
   },
   IR0810: {
     title: '`me` in a fixed fact of a replicated role',
+    remedy: 'Derive the fact with a clause.',
     render: ({ role }) => ({
       message: `the replicas of \`${role}\` would start with different facts`,
       help: [`derive the fact with a clause, or read \`${role}(m)\` where you need it`],
@@ -125,6 +135,7 @@ export const replicationMessages: MessageTable<ReplicationTable> = {
   },
   IR0811: {
     title: 'unknown port',
+    remedy: 'Use one of the names that the message suggests.',
     render: ({ name, known }) => ({
       message: `a log has no port \`${name}\``,
       help: [...didYouMean(name, known), `the ports are ${known.join(', ')}`],
@@ -132,6 +143,7 @@ export const replicationMessages: MessageTable<ReplicationTable> = {
   },
   IR0812: {
     title: 'port does not fit the contract',
+    remedy: 'Declare it as the message shows.',
     render: ({ name, problem, help }) => ({
       message: `the port \`${name}\` ${problem}`,
       help: [help],
@@ -139,6 +151,7 @@ export const replicationMessages: MessageTable<ReplicationTable> = {
   },
   IR0813: {
     title: '`once` requests from several client roles',
+    remedy: 'Send all `once` requests to a role from one client role.',
     render: ({ name, role, other }) => ({
       message: `\`${role}\` has sessions for \`${other}\`, but \`${name}\` comes from another role`,
       help: [`send all \`once\` requests to \`${role}\` from \`${other}\``],
@@ -146,6 +159,7 @@ export const replicationMessages: MessageTable<ReplicationTable> = {
   },
   IR0814: {
     title: 'name is reserved for sessions',
+    remedy: 'Choose another name.',
     render: ({ name }) => ({
       message: `a program with \`once\` cannot declare \`${name}\`, because sessions need that name`,
       help: ['rename it'],
@@ -153,6 +167,7 @@ export const replicationMessages: MessageTable<ReplicationTable> = {
   },
   IR0815: {
     title: 'packed value from a client',
+    remedy: 'Send a list instead.',
     render: ({ name }) => ({
       message: `clients send \`${name}\`, but only \`pack\` can build a packed sequence`,
       help: ['send a `list<..>` instead'],

@@ -34,6 +34,7 @@ export type SpecificationTable = {
 export const specificationMessages: MessageTable<SpecificationTable> = {
   IR0601: {
     title: 'literal not allowed in an invariant or clause',
+    remedy: 'Remove the literal, or use the kind of declaration that the message names.',
     render: ({ problem }) =>
       match(problem)
         .with('time', () => ({ message: '`after` is not allowed in an invariant' }))
@@ -61,6 +62,7 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
   },
   IR0602: {
     title: '`@` in a clause body',
+    remedy: 'Remove the `@`. To identify a sender, send `me` in a column.',
     render: ({ name }) => ({
       message: `a clause can read only the local facts of \`${name}\`, so \`@\` is not allowed here`,
       help: ['remove `@..`; to identify the sender of a message, send `me` in a column'],
@@ -68,6 +70,7 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
   },
   IR0603: {
     title: 'unknown name in an invariant',
+    remedy: 'Correct the name, or declare it.',
     render: ({ name, nearest, declared }) => ({
       message: `\`${name}\` is not a relation, channel or role of this program`,
       labels:
@@ -77,6 +80,7 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
   },
   IR0604: {
     title: 'ambiguous relation in an invariant',
+    remedy: 'Rename one of the relations.',
     render: ({ name, first, other }) => ({
       message: `\`${name}\` is ambiguous: two roles declare it with different column types`,
       labels: [...declaredHere(first), ...declaredHere(other)],
@@ -85,6 +89,7 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
   },
   IR0605: {
     title: '`@` on a relation of several roles',
+    remedy: 'Remove the `@`.',
     render: ({ name }) => ({
       message: `\`${name}\` is held by several roles, so the node after \`@\` has no single type`,
       help: ['remove `@..`'],
@@ -92,6 +97,7 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
   },
   IR0606: {
     title: 'unknown client channel',
+    remedy: 'Use a channel from or to an external role.',
     render: ({ name, nearest }) => ({
       message: `unknown channel \`${name}\``,
       help:
@@ -102,16 +108,19 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
   },
   IR0607: {
     title: 'wrong receiver in a workload command',
+    remedy: 'After `to`, name the role that receives the channel.',
     render: ({ name, to, given }) => ({
       message: `\`${name}\` goes to \`${to}\`, not to \`${given}\``,
     }),
   },
   IR0608: {
     title: 'amount is not positive',
+    remedy: 'Make the value at least 1.',
     render: ({ what, value }) => ({ message: `${what} must be at least 1, not ${value}` }),
   },
   IR0609: {
     title: 'channel does not connect to clients',
+    remedy: 'Use a channel from or to an external role.',
     render: ({ name, end, role, declared }) => ({
       message:
         end === 'from'
@@ -123,6 +132,7 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
   },
   IR0610: {
     title: 'workload without commands',
+    remedy: 'Add `issue CHANNEL(..) to ROLE until CHANNEL(..)`.',
     render: () => ({
       message: 'the workload has no commands',
       help: ['add `issue CHANNEL(..) to ROLE until CHANNEL(..)`'],
@@ -130,6 +140,7 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
   },
   IR0611: {
     title: 'invalid argument in a command',
+    remedy: 'Use a constant or a generator, such as `key`, that has the type of the column.',
     render: ({ column, expected, known }) => ({
       message: known
         ? `column \`${column}\` needs ${expected}, but this argument has another type`
@@ -141,6 +152,7 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
   },
   IR0612: {
     title: 'invalid argument in an awaited reply',
+    remedy: 'Write `me`, `id`, `_` or a constant.',
     render: () => ({
       message: 'this argument is not allowed in the reply after `until`',
       help: ['write `me` or `id` to match the command, `_` to match any value, or a constant'],
@@ -148,6 +160,7 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
   },
   IR0613: {
     title: 'history operation without its key or value',
+    remedy: 'Use the variable as an argument of the call or the reply.',
     render: ({ name, what, kind }) => {
       let source = what === 'key' ? 'call or the reply' : 'reply';
       if (kind === 'write') source = 'call';
@@ -161,12 +174,14 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
   },
   IR0614: {
     title: 'amount too large',
+    remedy: 'Stay within the limit that the message gives.',
     render: ({ what, value, max }) => ({
       message: `${what} must be at most ${max}, not ${value}`,
     }),
   },
   IR0701: {
     title: 'variable used only once',
+    remedy: 'Correct the name, or write `_`.',
     severity: 'warning',
     render: ({ name }) => ({
       message: `the variable \`${name}\` occurs only once in this clause`,
@@ -175,11 +190,13 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
   },
   IR0702: {
     title: 'relation or timer never read',
+    remedy: 'Use it, or remove it.',
     severity: 'warning',
     render: ({ name }) => ({ message: `\`${name}\` is never read`, help: ['remove it'] }),
   },
   IR0703: {
     title: 'relation never derived',
+    remedy: 'Add a clause or an `init` fact, or remove the relation.',
     severity: 'warning',
     render: ({ name }) => ({
       message: `no clause derives \`${name}\`, so it is always empty`,
@@ -188,11 +205,13 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
   },
   IR0704: {
     title: 'unused parameter or function',
+    remedy: 'Use it, or remove it.',
     severity: 'warning',
     render: ({ name, kind }) => ({ message: `the ${kind} \`${name}\` is never used` }),
   },
   IR0705: {
     title: 'channel never sent or never read',
+    remedy: 'Add the missing clause, or remove the channel.',
     severity: 'warning',
     render: ({ name, role, problem }) => ({
       message:
@@ -203,6 +222,7 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
   },
   IR0706: {
     title: 'unused binding',
+    remedy: 'Use it, or remove it.',
     severity: 'warning',
     render: ({ name }) => ({
       message: `the variable \`${name}\` is defined but never used`,

@@ -39,6 +39,7 @@ const kinds: Readonly<Record<string, string>> = {
 export const timeMessages: MessageTable<TimeTable> = {
   IR0401: {
     title: 'recursion through negation',
+    remedy: 'Break the cycle in time: derive one of its relations with `:+`.',
     render: (parameters) => ({
       message: 'recursion through negation within one tick, so the role cannot be stratified',
       ...cycleText(parameters),
@@ -46,6 +47,7 @@ export const timeMessages: MessageTable<TimeTable> = {
   },
   IR0402: {
     title: 'recursion through an aggregate',
+    remedy: 'Break the cycle in time: derive one of its relations with `:+`.',
     render: (parameters) => ({
       message: 'recursion through an aggregate within one tick, so the role cannot be stratified',
       ...cycleText(parameters),
@@ -53,6 +55,7 @@ export const timeMessages: MessageTable<TimeTable> = {
   },
   IR0403: {
     title: 'recursion through a non-monotone use of a lattice',
+    remedy: 'Break the cycle in time: derive one of its relations with `:+`.',
     render: (parameters) => ({
       message: `the lattice in \`${parameters.from}\` may still grow, but this use is not monotone: ${parameters.reason}`,
       ...cycleText(parameters),
@@ -60,6 +63,7 @@ export const timeMessages: MessageTable<TimeTable> = {
   },
   IR0404: {
     title: '`stable` on a relation that is not durable',
+    remedy: 'Declare the relation `durable`, or remove `stable`.',
     render: ({ name, declared }) => ({
       message: `\`stable\` needs a durable relation, but \`${name}\` is not durable`,
       labels: declaredHere(declared),
@@ -68,6 +72,7 @@ export const timeMessages: MessageTable<TimeTable> = {
   },
   IR0405: {
     title: 'head is not a derivable relation',
+    remedy: 'Use a relation of this role in the head.',
     render: ({ name, kind, declared }) => ({
       message: `\`${name}\` is ${kinds[kind] ?? kind}, so no clause can derive it`,
       labels: declaredHere(declared),
@@ -76,6 +81,7 @@ export const timeMessages: MessageTable<TimeTable> = {
   },
   IR0406: {
     title: 'invalid argument of `persist`',
+    remedy: 'Use distinct variables, or keep some facts with a `:+` clause.',
     render: ({ relation }) => ({
       message: `the arguments of \`persist ${relation}(..)\` must be distinct variables or \`_\``,
       help: [`to keep only some facts, write a clause: \`${relation}(..) :+ ${relation}(..), ..\``],
@@ -83,6 +89,7 @@ export const timeMessages: MessageTable<TimeTable> = {
   },
   IR0407: {
     title: '`after .. since` without a relation',
+    remedy: 'Copy the facts into a relation first.',
     render: ({ name, kind }) => ({
       message: `\`after .. since\` needs a relation, but \`${name}\` is ${kinds[kind] ?? kind}`,
       help: [`copy it into a relation first: \`seen(..) :- ${name}(..)\``],
@@ -90,6 +97,7 @@ export const timeMessages: MessageTable<TimeTable> = {
   },
   IR0408: {
     title: 'recursion through a lattice in a clause that enumerates',
+    remedy: 'Break the cycle in time: derive one of its relations with `:+`.',
     render: ({ name }) => ({
       message: `this clause enumerates a collection, so it needs the final lattice value of \`${name}\``,
       label: 'derived from this clause within the same tick',

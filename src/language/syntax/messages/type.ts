@@ -44,6 +44,7 @@ export type TypeTable = {
 export const typeMessages: MessageTable<TypeTable> = {
   IR0301: {
     title: 'type mismatch',
+    remedy: 'Change the value or the declaration, so that their types agree.',
     render: ({ text, found, expected, of, declared }) => ({
       message: `\`${shortened(text)}\` is ${found}, but ${of} is ${expected}`,
       label: `expected ${expected}`,
@@ -52,6 +53,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0302: {
     title: 'wrong number of columns',
+    remedy: 'Give one argument per column. In a body, `_` skips one.',
     render: ({ name, columns, given, declared }) => {
       const missing = columns.slice(given).map((c) => `\`${c.name}: ${printType(c.type)}\``);
       return {
@@ -67,6 +69,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0303: {
     title: 'comparison of unordered values',
+    remedy: 'Order only integers, strings, ids, declared types and tuples.',
     render: ({ operator, found }) => ({
       message: `\`${operator}\` needs ordered values, but this is ${found}`,
       help: ['only integers, strings, ids, declared types and tuples are ordered'],
@@ -74,6 +77,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0304: {
     title: 'wrong number of function arguments',
+    remedy: 'Give one argument per parameter.',
     render: ({ name, parameters, given, declared }) => ({
       message: `\`${name}\` takes ${counted(parameters.length, 'argument')}, but is called with ${given}`,
       label: `\`${name}(${parameters.join(', ')})\``,
@@ -82,6 +86,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0305: {
     title: '`_` where a value is needed',
+    remedy: 'Use a variable or a constant.',
     render: () => ({
       message: 'expected a value, found `_`',
       help: ['`_` is allowed only as an argument of a body atom; use a variable here'],
@@ -89,6 +94,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0306: {
     title: '`me` where there is no current node',
+    remedy: 'In an invariant, bind the node that holds a fact: `r@p(..)`.',
     render: () => ({
       message: '`me` is not available here, because there is no current node',
       help: ['in an invariant, bind the node that holds a fact: `r@p(..)`'],
@@ -96,6 +102,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0307: {
     title: 'expression is not a constant',
+    remedy: 'Compute it from constants and parameters only.',
     render: ({ what, reason }) => ({
       message: `${what} must be an integer computed from constants and parameters`,
       label: reason,
@@ -103,6 +110,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0308: {
     title: 'role without members, partitions or groups',
+    remedy: 'Make the value at least 1.',
     render: ({ role, what, text, value }) => ({
       message: `role \`${role}\` would have no ${what === 'parts' ? 'partitions' : what}: \`${text}\` is ${value}`,
       label: 'must be at least 1',
@@ -112,6 +120,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0309: {
     title: 'type is not a lattice',
+    remedy: 'Use a lattice, such as `max<..>` or `set<..>`.',
     render: () => ({
       message: 'expected a lattice, because the values of a `map` or `lex` are merged',
       help: [
@@ -121,6 +130,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0310: {
     title: 'tuple component does not exist',
+    remedy: 'Number the components of a tuple from 0, and name the fields of a record.',
     render: ({ index, found }) => ({
       message: `${found} has no component ${index}`,
       help: ['only tuples have components, numbered from 0; the fields of a record have names'],
@@ -128,6 +138,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0311: {
     title: 'invalid use of `index`',
+    remedy: 'Rank all variables of the head, and move other aggregates to another clause.',
     render: ({ problem, name }) =>
       problem === 'aggregate'
         ? {
@@ -142,6 +153,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0312: {
     title: 'invalid use of `default .. over`',
+    remedy: 'Give all aggregates the same `over` atom, and bind the group in it.',
     render: ({ problem, name }) =>
       problem === 'several'
         ? {
@@ -159,6 +171,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0313: {
     title: 'lattice built from a declared lattice',
+    remedy: 'Use plain types or built-in lattices as elements.',
     render: ({ name }) => ({
       message: `the element type of lattice \`${name}\` cannot contain a declared lattice`,
       help: ['use plain types or built-in lattices'],
@@ -166,6 +179,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0314: {
     title: 'relation inside an expression',
+    remedy: 'Read the relation in a separate literal.',
     render: ({ name }) => ({
       message: `\`${name}\` is not a function, so it cannot be used in an expression`,
       help: [`read it in a separate literal: \`.., ${name}(..)\``],
@@ -173,6 +187,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0318: {
     title: '`_` inside a tuple of a negated atom',
+    remedy: 'Derive a relation with the components as columns, and negate that.',
     render: () => ({
       message:
         'a tuple or record in a negated atom is compared as a whole, so it needs all its parts',
@@ -181,6 +196,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0319: {
     title: 'lattice parameters of different types',
+    remedy: 'Give both parameters the same type.',
     render: ({ name, first }) => ({
       message: `both parameters of lattice \`${name}\` must have the same type`,
       labels: [{ span: first, message: 'the first parameter has this type' }],
@@ -188,6 +204,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0320: {
     title: 'type cannot be inferred',
+    remedy: 'Use the value where its type is declared, as the message shows.',
     render: ({ what, help }) => ({
       message: `the type of ${what} cannot be inferred`,
       help: [help],
@@ -195,6 +212,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0321: {
     title: 'missing field',
+    remedy: 'Give every field. Only a pattern may omit some.',
     render: ({ type, missing }) => ({
       message: `this \`${type}\` lacks ${counted(missing.length, 'field')}`,
       help: [
@@ -204,6 +222,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0322: {
     title: 'not a record or collection',
+    remedy: 'Read fields only of records, and elements only of lists, sets and maps.',
     render: ({ text, found, expected }) => ({
       message: `\`${shortened(text)}\` is ${found}, not a ${expected}`,
       help: [
@@ -215,6 +234,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0323: {
     title: 'type too large',
+    remedy: 'Store the nested values in a relation, and refer to them by a key.',
     render: ({ name, sizeMax, depthMax }) => ({
       message: `the type \`${name}\` expands to more than ${sizeMax} parts or ${depthMax} levels`,
       help: ['store the nested values in a relation, and refer to them by a key'],
@@ -222,6 +242,7 @@ export const typeMessages: MessageTable<TypeTable> = {
   },
   IR0317: {
     title: 'wrong argument types for a built-in function',
+    remedy: 'Use one of the signatures that the message lists.',
     render: ({ name, found, signatures }) => ({
       message: `\`${name}\` cannot be called with ${found.join(' and ')}`,
       notes: signatures.map((signature) => ({ message: `it accepts \`${signature}\`` })),

@@ -157,6 +157,6 @@ export const flags = {
     value: '<file>',
     help: 'a module that converts stored data, or for a class the name of an exported function',
   },
-} as const satisfies Record<string, Flag>;
+} as const;
 
 export type FlagName = keyof typeof flags;
