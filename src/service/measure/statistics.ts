@@ -3,11 +3,6 @@ import { at } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
 import { compareNumbers, sorted } from '../../base/order.ts';
 
-export function medianAbsoluteDeviation(values: readonly number[]): number {
-  const middle = median(values);
-  return median(values.map((value) => Math.abs(value - middle)));
-}
-
 /** Returns 0 if there are no values. */
 export function median(values: readonly number[]): number {
   const ascending = sorted(values, compareNumbers);

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { findCpuHierarchy } from '../../../bench/capacity/cgroups.ts';
 import { LatencyHistogram } from '../../../src/service/measure/latency-histogram.ts';
-import { median, medianAbsoluteDeviation } from '../../../src/service/measure/statistics.ts';
+import { median } from '../../../src/service/measure/statistics.ts';
 
 test('a histogram keeps three digits over six orders of magnitude and resets when read', () => {
   const histogram = new LatencyHistogram();
@@ -15,10 +15,9 @@ test('a histogram keeps three digits over six orders of magnitude and resets whe
   expect(histogram.take()).toBeNull();
 });
 
-test('samples have a median and a median absolute deviation', () => {
+test('samples have a median', () => {
   const samples = [[5, 1, 9, 3], [7], []];
   expect(samples.map(median)).toEqual([4, 7, 0]);
-  expect(samples.map(medianAbsoluteDeviation)).toEqual([2, 0, 0]);
 });
 
 test('the CPU controller is found in cgroup v1, in v2, and when both are mounted', () => {
