@@ -7,7 +7,7 @@ import { withoutEventualProperties } from '../../language/ir/schema.ts';
 /** By template and parameter: its value for even seeds, and for odd seeds. */
 const smallValues: Readonly<Record<string, readonly [number, number]>> = {
   sessions_sessionsMax: [2, 1],
-  replica_buckets: [1, 3],
+  replica_stripes: [1, 3],
   replica_chunkSize: [64, 64],
   replica_turnSlots: [4, 16],
   replica_batchedTurnSlots: [2, 4],

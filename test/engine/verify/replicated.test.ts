@@ -185,7 +185,7 @@ describe('a replicated role with timers and a peer', soak, () => {
 });
 
 describe('runs with small constants', () => {
-  const lostBucket = withTemplateChange(
+  const lostStripe = withTemplateChange(
     'replica',
     'restore(), saved(_, x)',
     'restore(), saved(b, x), b != 0',
@@ -210,7 +210,7 @@ describe('runs with small constants', () => {
   });
 
   test.each([
-    ['a lost bucket', lostBucket],
+    ['a lost stripe', lostStripe],
     ['a floor that is too low', lowFloor],
   ])('refute %s in a program and in its plan, from several seeds', soak, (_, read) => {
     const original = loadService('accounts', 'replicate all by paxos tolerating 1', read);
