@@ -4,6 +4,7 @@
  * A child is the id of any e-node in the child's e-class.
  */
 import { defined } from '../base/assert.ts';
+import { isJsonObject, type JsonObject } from '../base/json-document.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import type { EGraph, ENode } from './egraph.ts';
 import type { ClassId, NodeId } from './ids.ts';
@@ -98,8 +99,6 @@ export type SerializationProblem = { readonly message: string };
 
 /** The maximum number of problems reported for one document. */
 const problemsMax = 100;
-
-type JsonObject = Readonly<Record<string, unknown>>;
 
 /**
  * Parses and validates egraph-serialize JSON. Returns up to 100 problems at once: invalid JSON,
@@ -199,10 +198,6 @@ function readTypes(data: unknown, problems: string[]): ReadonlyMap<string, strin
     }
   }
   return types;
-}
-
-function isJsonObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function isStringArray(value: unknown): value is readonly string[] {

@@ -31,6 +31,8 @@ export interface BatchOutcome {
    * input that led to the fault, so that a restart does not find the cause on disk.
    */
   readonly fault: RuntimeFault | null;
+  /** The slot of the command that caused `fault`. The replica must reject it after its restart. */
+  readonly rejected?: Fact;
   /** With `ownMax`: how many own messages the process has taken, and those that it has not. */
   readonly own?: { readonly taken: number; readonly left: readonly NodeInput[] };
 }
@@ -39,6 +41,7 @@ export interface BatchOutcome {
 interface Progress {
   readonly ticks: TickOutcome[];
   readonly skipped: RuntimeFault[];
+  rejected?: Fact;
 }
 
 /** A fact whose timeout has started. `site` indexes `NodeCode.sites`. */
@@ -66,7 +69,7 @@ export type EvaluatorFactory = (
   code: NodeCode,
   me: number,
   recovered: readonly (readonly Fact[])[] | null,
-  rejected?: Fact[],
+  rejected?: readonly Fact[],
 ) => BatchEvaluator;
 
 /** A full tick costs at least as much as this many fast-path ticks. */
@@ -100,18 +103,17 @@ export class CompiledEvaluator implements BatchEvaluator {
    * first start.
    */
   #hasLoggedTick: boolean;
-  readonly #rejected: Fact[];
+  readonly #rejected: readonly Fact[];
 
   /**
    * `recovered` holds the facts of each durable relation as read from disk, or null on the first
-   * start. `rejected` holds the slots of the commands that a replica must reject. The evaluator
-   * adds to it, and the caller passes it on to the evaluator after a restart.
+   * start. `rejected` holds the slots of the commands that a replica must reject.
    */
   constructor(
     code: NodeCode,
     me: number,
     recovered: readonly (readonly Fact[])[] | null,
-    rejected: Fact[] = [],
+    rejected: readonly Fact[] = [],
   ) {
     this.code = code;
     this.#rejected = rejected;
@@ -178,7 +180,7 @@ export class CompiledEvaluator implements BatchEvaluator {
     }
     machine.forgetSaved();
     if (fault !== null && this.code.limits.onFault !== 'stop') {
-      return { ticks: ticks.slice(0, safeTicks), skipped, fault };
+      return { ...progress, ticks: ticks.slice(0, safeTicks), fault };
     }
     this.#logFirstTick(ticks);
     if (queue === null || fault !== null) return { ticks, skipped, fault };
@@ -266,7 +268,7 @@ export class CompiledEvaluator implements BatchEvaluator {
       if (result.kind === 'fault') {
         if (rejection === null) return this.#isolate(result.fault, input, progress);
         const isOfCommand = isServing && rejection.clauses.has(result.fault.clause ?? '');
-        return isOfCommand ? this.#reject(result.fault, input, rejection) : result.fault;
+        return isOfCommand ? this.#reject(result.fault, input, rejection, progress) : result.fault;
       }
       if (result.skipped.length > 0) report(result.skipped, progress);
       const changes = machine.diskChanges();
@@ -311,12 +313,13 @@ export class CompiledEvaluator implements BatchEvaluator {
     fault: RuntimeFault,
     inputs: readonly NodeInput[],
     { next, executed }: RejectionCode,
+    progress: Progress,
   ): RuntimeFault {
     // A command starts in a tick with input.
     const { carried } = this.#machine.save();
     const [slot] = carried[inputs.length > 0 ? next : executed]?.values() ?? [];
     if (slot === undefined || FactSet.of(this.#rejected).has(slot)) return fault;
-    this.#rejected.push(slot);
+    progress.rejected = slot;
     return { ...fault, message: `${fault.message}, so the command was rejected` };
   }
 

@@ -2,9 +2,9 @@
  * A set of facts with cheap copies, lazy hash indexes and a lazy canonical text.
  *
  * Copies share one append-only store, and each is a view of its first `size` facts. Adding to the
- * newest view appends in place, and the difference from an older view is a slice. Adding to an
- * older view or replacing a shared fact copies the store. A relation with lattice columns keeps one
- * fact per value of its other columns and merges into it.
+ * newest view appends in place. Adding to an older view or replacing a shared fact copies the
+ * store. A relation with lattice columns keeps one fact per value of its other columns and merges
+ * into it.
  */
 import { compareStrings } from '../../base/order.ts';
 import { equalValues, type Fact, keyOfFact, keyOfValue, type Value } from './value.ts';
@@ -106,27 +106,6 @@ export class FactSet {
       found.push(this.#store.facts[position] as Fact);
     }
     return found;
-  }
-
-  /**
-   * Returns the facts appended since `older`, or null unless this set is a later view of the same
-   * store.
-   */
-  addedSince(older: FactSet): readonly Fact[] | null {
-    if (this === older) return [];
-    if (this.#store !== older.#store || older.#size > this.#size) return null;
-    return older.#size === this.#size ? [] : this.#store.facts.slice(older.#size, this.#size);
-  }
-
-  /** Returns the facts that are not in `older`. */
-  missingIn(older: FactSet): readonly Fact[] {
-    const added = this.addedSince(older);
-    if (added !== null) return added;
-    return this.values().filter((fact, position) => {
-      const existing = older.#positionOf(this.#store.keys[position] as string);
-      if (existing === -1) return true;
-      return this.#merging !== null && !sameFact(older.#store.facts[existing] as Fact, fact);
-    });
   }
 
   /**

@@ -118,6 +118,14 @@ export class Machine {
   #lookAhead(inbox: readonly NodeInput[]): RejectedInput | null {
     const { gate } = this.code;
     if (gate === null || inbox.length === 0) return null;
+    const fault = this.#runOnCopy(inbox);
+    if (fault === null || fault.kind === 'tick-diverges') return null;
+    const fact = gate.next === null ? [] : at(this.save().carried, gate.next).values()[0];
+    return fact === undefined ? null : { slot: gate.rejected, fault, fact };
+  }
+
+  /** Runs a copy of this process on the inputs until it settles, and returns its fault, if any. */
+  #runOnCopy(inbox: readonly NodeInput[]): RuntimeFault | null {
     this.#copy ??= new Machine(this.code, this.me);
     const copy = this.#copy;
     if (!this.#isCopyInStep || !this.#settled) copy.load(this.save());
@@ -127,11 +135,7 @@ export class Machine {
       result = copy.#tick([]);
     }
     this.#isCopyInStep = result.kind === 'ticked' && copy.settled;
-    if (result.kind === 'ticked' || result.fault.kind === 'tick-diverges') return null;
-    const rejected = { slot: gate.rejected, fault: result.fault };
-    if (gate.next === null) return { ...rejected, fact: [] };
-    const [nextCommand] = at(this.save().carried, gate.next).values();
-    return nextCommand === undefined ? null : { ...rejected, fact: nextCommand };
+    return result.kind === 'fault' ? result.fault : null;
   }
 
   #tick(inbox: readonly NodeInput[]): MachineResult {

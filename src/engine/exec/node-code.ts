@@ -126,3 +126,9 @@ export const defaultExecLimits: ExecLimits = {
 
 /** The limits of the simulator and the model checker. */
 export const simulatedLimits: ExecLimits = { ...defaultExecLimits, onFault: 'report' };
+
+/** The most inputs that a deployed process evaluates together, unless its limits say otherwise. */
+export const defaultBatchMax = 1024;
+
+/** A batch may have this many times more own messages than inputs. */
+export const ownPerInput = 4;

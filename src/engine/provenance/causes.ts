@@ -56,9 +56,13 @@ interface ObstacleGraph {
 export function rankCauses(root: Obstacle, isAdded: (clause: string) => boolean): LazyStep {
   const graph = exploreBreadthFirst(root);
   const { causes } = graph;
+  const clauses = new Set([...graph.found].flatMap(({ clause }) => clause ?? []));
+  const added = new Set([...clauses].filter(isAdded));
   const endCost = (each: Obstacle): number => {
     const cost = endCosts[each.kind] ?? (causes.has(each) ? circularCost : truncatedCost);
-    return cost > 0 && each.clause !== undefined && isAdded(each.clause) ? cost + addedCost : cost;
+    return cost > 0 && each.clause !== undefined && added.has(each.clause)
+      ? cost + addedCost
+      : cost;
   };
   const { costs, costVia } = shortestPaths(graph, endCost);
   const acyclic = withoutCycles(root, (effect) =>

@@ -34,13 +34,7 @@ export function explainFact(
   const [first] = found;
   const isAdded = (clause: string): boolean => sourceOf(clause).isAdded === true;
   const root = first?.derive() ?? whyNot(derivations, query, isAdded);
-  const standIns = new Map(display?.standIns);
-  const asWritten = (text: string): string =>
-    text
-      .replace(/\b(\w+)\((\w+:\d+|_)(?:, )?/g, (start, name, receiver) =>
-        display?.addressed.includes(name) ? `${standIns.get(name)}@${receiver}(` : start,
-      )
-      .replace(/\b\w+(?=\()/g, (name) => standIns.get(name) ?? name);
+  const asWritten = (text: string): string => withWrittenNames(text, display);
   const steps = listSteps(root, stepsMax).map(({ fact, note, ...step }) => ({
     ...step,
     fact: asWritten(fact),
@@ -119,4 +113,18 @@ function describeCause(root: LazyStep): string {
   if (note === undefined) return `The search for a cause reached its limit at ${fact}.`;
   const place = node === undefined || unreadKinds.includes(kind) ? '' : ` at ${node}`;
   return `Likeliest cause: no ${fact}${place} (${note}).`;
+}
+
+/** Replaces the stand-ins that an expansion has introduced by the channels that the user wrote. */
+function withWrittenNames(text: string, display: ExplainSettings['display']): string {
+  if (display === undefined) return text;
+  const standIns = new Map(display.standIns);
+  // The stand-in of a send has the receiver as its first column.
+  const nameAndReceiver = /\b(\w+)\((\w+:\d+|_)(?:, )?/g;
+  const relationName = /\b\w+(?=\()/g;
+  return text
+    .replace(nameAndReceiver, (start, name, receiver) =>
+      display.addressed.includes(name) ? `${standIns.get(name)}@${receiver}(` : start,
+    )
+    .replace(relationName, (name) => standIns.get(name) ?? name);
 }

@@ -4,6 +4,7 @@
  */
 import { at, defined } from '../../base/assert.ts';
 import type { Prng } from '../../base/prng.ts';
+import { qualified } from '../../language/ir/names.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { restartsAlone } from '../exec/restarts-alone.ts';
 import type { FaultDomain } from '../exec/topology.ts';
@@ -201,7 +202,8 @@ export class FaultInjector {
 /** Returns the least `f` of the program and its logs, or else 1. */
 export function crashesTolerated({ parameters, written }: Program): number {
   // A log's parameter is qualified if the program uses its name.
-  const names = ['f', ...(written?.roles.flatMap(({ log }) => (log ? [`${log}_f`] : [])) ?? [])];
+  const logs = written?.roles.flatMap(({ log }) => log ?? []) ?? [];
+  const names = ['f', ...logs.map((log) => qualified(log, 'f'))];
   const limits = parameters.filter(({ name }) => names.includes(name));
   return limits.length === 0 ? 1 : Math.min(...limits.map(({ value }) => value));
 }

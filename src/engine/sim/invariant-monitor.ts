@@ -10,6 +10,7 @@
  */
 
 import { defined } from '../../base/assert.ts';
+import { memoized } from '../../base/memoized.ts';
 import { atomOf, type Literal } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
 import {
@@ -21,7 +22,7 @@ import {
 } from '../../language/ir/expression.ts';
 import { printLiteral } from '../../language/ir/print/clause.ts';
 import { printExpression } from '../../language/ir/print/expression.ts';
-import type { Invariant, Program, Role } from '../../language/ir/program.ts';
+import type { Invariant, Program } from '../../language/ir/program.ts';
 import { safetyProperties } from '../../language/ir/schema.ts';
 import type { ExpressionScope } from '../exec/closures/expression.ts';
 import {
@@ -77,16 +78,19 @@ export function invariantOutcomes(program: Program, evidence: Evidence): Invaria
   });
 }
 
+const slotNamesByRole = memoized((program: Program) =>
+  program.roles
+    .filter(({ external }) => !external)
+    .map((role) => layoutOf(program, role, (expression) => constantIn(program, expression)).names),
+);
+
 /** A `now` invariant is evaluated only by a process that can read all of its atoms. */
 function isEvaluated(program: Program, { scope, body }: Invariant): boolean {
   const needed = body
     .filter((each) => atomOf(each) !== null)
     .map((each) => slotName(program, each));
-  const readsAll = (role: Role): boolean => {
-    const { names } = layoutOf(program, role, (expression) => constantIn(program, expression));
-    return !role.external && needed.every((name) => names.includes(name));
-  };
-  return scope !== 'now' || program.roles.some(readsAll);
+  const readsAll = (names: readonly string[]) => needed.every((name) => names.includes(name));
+  return scope !== 'now' || slotNamesByRole(program).some(readsAll);
 }
 
 export interface BodyFact {

@@ -50,8 +50,8 @@ const callUs = 20;
 
 const requestColumns = `c: client, id: int, key: string, arguments: string, ${SENT_AT}: int, caller: string`;
 
-/** `host` is the bundled code, and the workload chooses among `calls`. */
-export function printRole(exported: ExportedClass, host: string, calls: readonly Call[]): string {
+/** Names the role and the channel of each method. `own` gives the name that `$hint` stands for. */
+function chooseNames(exported: ExportedClass) {
   const taken = new Set([...reservedWords, 'client']);
   const fresh = (hint: string): string =>
     claimName(hint.replace(/\W/g, '_').replace(/^(_|session_)/, 'x$1'), taken);
@@ -63,6 +63,12 @@ export function printRole(exported: ExportedClass, host: string, calls: readonly
     names.set(hint, name);
     return name;
   };
+  return { role, methods, own };
+}
+
+/** `host` is the bundled code, and the workload chooses among `calls`. */
+export function printRole(exported: ExportedClass, host: string, calls: readonly Call[]): string {
+  const { role, methods, own } = chooseNames(exported);
   const clauses =
     callClauses +
     (exported.hasAlarm ? alarmClauses : '') +

@@ -17,13 +17,12 @@ const repetitionsMax = 2;
 /** Returns equally many calls of each method, with arguments of its types. */
 export function generatedCalls(methods: readonly Signature[]): readonly Call[] {
   const prng = Prng.fromSeed(0);
-  const round = () =>
-    methods.map(
-      ({ name, parameters }): Call => [
-        name,
-        JSON.stringify(draw(linked(parameters), prng, repetitionsMax) ?? {}),
-      ],
-    );
+  const schemas = methods.map(({ name, parameters }) => ({ name, schema: linked(parameters) }));
+  const round = (): Call[] =>
+    schemas.map(({ name, schema }) => [
+      name,
+      JSON.stringify(draw(schema, prng, repetitionsMax) ?? {}),
+    ]);
   return Array.from({ length: callsPerMethod }, round).flat();
 }
 

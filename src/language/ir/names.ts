@@ -67,3 +67,8 @@ function withClearRoute(channel: Channel, values: ReadonlyMap<string, number>): 
   };
   return channel.route.length === 0 ? channel : { ...channel, route: channel.route.map(clear) };
 }
+
+/** A parameter `p` of the module `m` can always be set as `m_p`. */
+export function qualified(module: string, parameter: string): string {
+  return `${module}_${parameter}`;
+}

@@ -199,6 +199,10 @@ export function hasJavaScript({ functions }: Program): boolean {
   return functions.some(({ code }) => code !== undefined);
 }
 
+export function hasExterns({ functions }: Program): boolean {
+  return functions.some(({ body }) => body === null);
+}
+
 /** Returns the functions that the expressions call, directly or through declared functions. */
 export function calledFunctions(
   { functions }: Program,

@@ -3,6 +3,7 @@
 import { type Diagnostic, hasErrors } from '../../base/diagnostic.ts';
 import { nearestName } from '../../base/suggest.ts';
 import { claimName } from '../../base/unused-name.ts';
+import { qualified } from '../ir/names.ts';
 import type { Program } from '../ir/program.ts';
 import type { Library, TemplateName } from '../replication/expand.ts';
 import type { Module } from '../replication/expansion.ts';
@@ -16,11 +17,6 @@ import { replicateAll } from './services.ts';
 import { checkUnit, type Unit } from './unit.ts';
 
 type Settings = Readonly<Record<string, number>>;
-
-/** A parameter `p` of the module `m` can always be set as `m_p`. */
-function qualified(module: string, parameter: string): string {
-  return `${module}_${parameter}`;
-}
 
 export function parametersIn(items: readonly Item[]): readonly string[] {
   return items.flatMap((item) => (item.kind === 'parameter' ? [item.name.text] : []));

@@ -10,6 +10,8 @@
  * | map | an array of `[key, value]` |
  * | opaque | a boolean, an integer, a string, an array, `{"set": [..]}` or `{"map": [..]}` |
  */
+
+import { isJsonObject } from '../../base/json-document.ts';
 import { isWellFormed } from '../../base/unicode.ts';
 import { opaqueDepthMax } from '../../engine/exec/message-limits.ts';
 import { type Fact, isTuple, makeMap, makeSet, type Value } from '../../engine/exec/value.ts';
@@ -118,7 +120,7 @@ function partShape(type: ValueType, at: number, hiddenInWhole: readonly Path[]):
 
 /** Checks the input of a request and converts it. Hidden places get 0. Throws `ClientError`. */
 export function factOf({ fields }: RecordShape, data: unknown, place: string): Value[] {
-  if (!isObject(data)) throw mismatch(place, 'an object', data);
+  if (!isJsonObject(data)) throw mismatch(place, 'an object', data);
   for (const name of Object.keys(data)) {
     if (fields.some((field) => field.name === name && isVisible(field.type))) continue;
     const names = fields.filter(({ type }) => isVisible(type)).map((field) => field.name);
@@ -183,7 +185,7 @@ function opaqueOf(data: unknown, place: string, depth: number): Value {
   if (typeof data === 'number') return toValue({ kind: 'int' }, data, place);
   if (typeof data === 'string') return toValue({ kind: 'string' }, data, place);
   if (Array.isArray(data)) return itemsOf(data, place, inner);
-  if (isObject(data) && Object.keys(data).length === 1) {
+  if (isJsonObject(data) && Object.keys(data).length === 1) {
     const { set, map } = data;
     if (set !== undefined) return makeSet(itemsOf(set, `${place}.set`, inner));
     if (map !== undefined) return mapOf(map, `${place}.map`, inner, inner);
@@ -239,10 +241,6 @@ export function padded<T>(items: readonly T[], filler: T): readonly T[] {
   return items.length === 1 ? [...items, filler] : items;
 }
 
-function isObject(data: unknown): data is Readonly<Record<string, unknown>> {
-  return typeof data === 'object' && data !== null && !Array.isArray(data);
-}
-
 function mismatch(place: string, expected: string, data: unknown): ClientError {
   const found = data === undefined ? 'is missing' : `is ${describe(data)}`;
   return new ClientError('invalid-value', `${place} ${found}, expected ${expected}`);
@@ -251,7 +249,7 @@ function mismatch(place: string, expected: string, data: unknown): ClientError {
 function describe(data: unknown): string {
   if (typeof data === 'string') return quoted(data);
   if (Array.isArray(data)) return `an array of length ${data.length}`;
-  if (isObject(data)) return 'an object';
+  if (isJsonObject(data)) return 'an object';
   return data === null || typeof data === 'number' || typeof data === 'boolean'
     ? String(data)
     : `a ${typeof data}`;

@@ -3,6 +3,7 @@
 import { locationOf } from '../../base/linked-source.ts';
 import { positionAt } from '../../base/source.ts';
 import type { Program } from '../../language/ir/program.ts';
+import { hasExterns } from '../../language/ir/schema.ts';
 import { sourceClause } from '../../language/plan/source-clause.ts';
 import type { Checked } from '../../language/syntax/load.ts';
 import type { Lineage } from '../runtime/volume.ts';
@@ -36,10 +37,6 @@ export const externsPath = 'src/externs.rs';
 
 /** The file that describes the plan to the host. */
 export const manifestPath = 'compart-manifest.json';
-
-export function hasExterns({ functions }: Program): boolean {
-  return functions.some(({ body }) => body === null);
-}
 
 /** A program or a plan, with the texts that the comments of the generated code point to. */
 export interface Described {

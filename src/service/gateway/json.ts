@@ -23,8 +23,7 @@ export function parseBody(
   for (const match of text.matchAll(stringOrNumber)) {
     const [token, whole = '', fraction = '', exponent = '0'] = match;
     const point = Math.max(whole.length + Number(exponent), 0);
-    const isWhole = /^-?\d+$/.test(token);
-    if (allowsFractions && isWhole && !Number.isSafeInteger(Number(token))) {
+    if (allowsFractions && isUnsafeInteger(token)) {
       const message = `the integer ${quoted(token)} at position ${match.index} could be rounded; pass a bigint as a string`;
       throw new ClientError('invalid-value', message);
     }
@@ -34,4 +33,8 @@ export function parseBody(
     throw new ClientError('invalid-value', message);
   }
   return input;
+}
+
+function isUnsafeInteger(token: string): boolean {
+  return /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token));
 }

@@ -3,6 +3,7 @@
 import { gzipSync } from 'node:zlib';
 import { defined } from '../../base/assert.ts';
 import { canonicalJson, sha256 } from '../../base/digest.ts';
+import { memoized } from '../../base/memoized.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import type { Fact } from '../../engine/exec/value.ts';
 import { bucketCount, OPERATOR } from '../../language/ir/buckets.ts';
@@ -79,8 +80,7 @@ export class Admin {
     }
   }
 
-  async write(content: unknown, isPublic = false): Promise<FileName> {
-    const { text, name } = packed(content);
+  async write({ text, name }: PackedFile, isPublic = false): Promise<FileName> {
     for (let piece = 0; piece < name.pieces; piece++) {
       const part = text.slice(piece * pieceLength, (piece + 1) * pieceLength);
       await this.directory.ask(OPERATOR, 'write', [name.sha256, piece, part, isPublic]);
@@ -89,9 +89,10 @@ export class Admin {
   }
 
   async writeRelease(release: Release): Promise<Pick<Group, 'release' | 'interface'>> {
+    const files = packedRelease(release);
     return {
-      release: await this.write(release),
-      interface: await this.write(interfaceOf(release), true),
+      release: await this.write(files.release),
+      interface: await this.write(files.interface, true),
     };
   }
 
@@ -141,15 +142,26 @@ export class Admin {
   }
 }
 
-/** Returns a JSON value as the directory stores it. */
-export function packed(content: unknown): { readonly text: string; readonly name: FileName } {
+/** A JSON value as the directory stores it. */
+interface PackedFile {
+  readonly text: string;
+  readonly name: FileName;
+}
+
+export function packed(content: unknown): PackedFile {
   const text = gzipSync(JSON.stringify(content)).toString('base64');
   return { text, name: { sha256: sha256(text), pieces: Math.ceil(text.length / pieceLength) } };
 }
 
+const packedRelease = memoized((release: Release) => ({
+  release: packed(release),
+  interface: packed(interfaceOf(release)),
+}));
+
 /** Returns the names that `writeRelease` would. */
 export function filesOf(release: Release): Pick<Group, 'release' | 'interface'> {
-  return { release: packed(release).name, interface: packed(interfaceOf(release)).name };
+  const files = packedRelease(release);
+  return { release: files.release.name, interface: files.interface.name };
 }
 
 export function groupIn({ groups }: Catalog, id: number): Group {

@@ -96,7 +96,7 @@ export async function submitChange(
 ): Promise<boolean> {
   await admin.writeRelease(target.release);
   await admin.writeRelease(target.directory);
-  if (mapping !== null) await admin.write(mapping);
+  if (mapping !== null) await admin.write(packed(mapping));
   const { catalog } = await admin.edit(({ catalog: latest }) => {
     if (intentOf(latest) !== intentOf(before.catalog)) return latest;
     // Meanwhile, the controller may have started and stopped groups.

@@ -167,21 +167,23 @@ export class Controller {
     const rehashing = catalog.groups.filter(
       ({ id, upgrade }) => upgrade?.rehashes && owners.includes(id),
     );
-    const [gatherer, other] = rehashing;
-    // Facts can change their bucket only while one group has all of them.
-    const wanted = catalog.wanted.map((id, bucket) =>
-      gatherer && other && bucket < bucketCount ? gatherer.id : id,
-    );
+    const wanted = nextOwners(catalog, rehashing);
     const lo = [bucketCount, ...owners.keys()].find((bucket) => owners[bucket] !== wanted[bucket]);
     if (lo === undefined) return null;
     const [source, target] = [at(owners, lo), at(wanted, lo)];
     const role = roleAt(await this.#admin.releaseOf(groupIn(catalog, target)), lo);
-    if (!role.isKeyed || (gatherer && !other)) return { epoch, lo, hi: role.hi, source, target };
-    const fitting = this.#density === null ? 2 : Math.min(moveRows / this.#density, moveBucketsMax);
-    const end = source === NOBODY ? role.hi : Math.min(lo + fitting, role.hi);
+    const movesAtOnce = !role.isKeyed || rehashing.length === 1;
+    if (movesAtOnce) return { epoch, lo, hi: role.hi, source, target };
+    const hiMax = source === NOBODY ? role.hi : Math.min(lo + this.#bucketsPerMove(), role.hi);
     let hi = lo + 1;
-    while (hi + 1 <= end && owners[hi] === source && wanted[hi] === target) hi += 1;
+    while (hi < hiMax && owners[hi] === source && wanted[hi] === target) hi += 1;
     return { epoch, lo, hi, source, target };
+  }
+
+  /** Estimates how many buckets hold `moveRows` rows. The first move is small, to find that out. */
+  #bucketsPerMove(): number {
+    if (this.#density === null) return 2;
+    return Math.min(Math.floor(moveRows / this.#density), moveBucketsMax);
   }
 
   async #move(catalog: Catalog, move: Move): Promise<void> {
@@ -244,6 +246,15 @@ export class Controller {
   async #setProblem(problem: Catalog['problem']): Promise<void> {
     await this.#admin.edit(({ catalog }) => ({ ...catalog, problem }));
   }
+}
+
+/**
+ * Returns where each bucket should go next. Facts can change their bucket only while one group has
+ * all of them, so several `rehashing` groups first gather their buckets in one.
+ */
+function nextOwners({ wanted }: Catalog, rehashing: readonly Group[]): readonly number[] {
+  if (rehashing.length < 2) return wanted;
+  return wanted.map((id, bucket) => (bucket < bucketCount ? at(rehashing, 0).id : id));
 }
 
 /** Returns a text such as `buckets 0-15 from g2 to g3`. */

@@ -5,7 +5,13 @@ import { groupBy } from '../../base/collections.ts';
 import { canonicalJson } from '../../base/digest.ts';
 import type { BucketRange } from '../../language/ir/buckets.ts';
 import { variablesOf } from '../../language/ir/expression.ts';
-import { type Group, groupName, type Listing, type Upgrade } from '../client/catalog.ts';
+import {
+  type Catalog,
+  type Group,
+  groupName,
+  type Listing,
+  type Upgrade,
+} from '../client/catalog.ts';
 import { type Admin, activeGroups, groupIn, servingGroups } from './admin.ts';
 import { Refusal, type Release, type Target } from './release.ts';
 import { type Footprint, footprintsOf, requireRoom } from './room.ts';
@@ -50,11 +56,11 @@ export async function tryUpgrade(
   const { mapping, target } = request;
   const { release: to, groups } = target;
   const versions = await outdatedVersions(admin, listing, to);
-  const mapped = await versionToMap(admin, listing, versions, request);
+  const isResumed = (await admin.activeRelease(listing)).version === to.version;
+  const mapped = versionToMap(listing.catalog, versions, request, isResumed);
   const upgrades = new Map<number, Upgrade>();
   const notes: string[] = [];
   const weighed: RoleFootprints[] = [];
-  const isResumed = (await admin.activeRelease(listing)).version === to.version;
   const nowMs = admin.wallMs();
   for (const version of versions) {
     // The remaining buckets are converted like those that have moved.
@@ -132,31 +138,28 @@ async function outdatedVersions(
 }
 
 /** A mapping is written for one version. It may fit another and corrupt it, so this never guesses. */
-async function versionToMap(
-  admin: Admin,
-  listing: Listing,
+function versionToMap(
+  catalog: Catalog,
   versions: readonly Outdated[],
-  { target, mapping, mappingFrom }: UpgradeRequest,
-): Promise<Outdated | undefined> {
-  const { catalog } = listing;
+  { mapping, mappingFrom }: UpgradeRequest,
+  isResumed: boolean,
+): Outdated | undefined {
   const unfinished = versions.find(({ groups }) =>
     groups.some((id) => groupIn(catalog, id).upgrade?.isMapped),
   );
-  if (mapping === null && unfinished !== undefined) {
+  if (mapping === null) {
+    if (unfinished === undefined) return undefined;
     throw new Refusal(
       `a mapping has not yet converted all of version ${unfinished.from.version}. Give --mapping again`,
     );
   }
-  if (mapping === null || versions.length === 0) return undefined;
+  if (versions.length === 0) return undefined;
   const named = versions.find(({ from }) => from.version === mappingFrom);
   if (named !== undefined) return named;
 
   // A repeated command keeps its first choice, even if that version has left and another remains.
-  const { version: active } = await admin.activeRelease(listing);
   const isSameChoice = mappingFrom === undefined || mappingFrom === catalog.mappedVersion;
-  const isResumed =
-    catalog.mapping !== undefined && active === target.release.version && isSameChoice;
-  if (isResumed) return unfinished;
+  if (isResumed && catalog.mapping !== undefined && isSameChoice) return unfinished;
 
   if (versions.length === 1 && mappingFrom === undefined) return versions[0];
   const choices = versions.map(

@@ -13,7 +13,7 @@ import { sum } from '../../base/collections.ts';
 import { retryMsOf } from '../../engine/sim/workload.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
-import { groupsOf, partitionsOf } from '../../language/ir/size.ts';
+import { groupsOf, machinesOf, partitionsOf } from '../../language/ir/size.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import type { ThrottleSetting } from '../runtime/throttle.ts';
 import { systemClock } from '../wire/sockets.ts';
@@ -155,6 +155,8 @@ class Run {
   readonly #settings: CapacitySettings;
   readonly #host: Host;
   readonly #began = systemClock.now();
+  /** The longest warm-up of each program. One with more processes has more code to compile. */
+  readonly #warmupsMs: readonly number[];
   /** The estimated duration of the steps that have not begun. */
   #plannedMs: number;
   /** The most clients of any window so far. State may grow with them, so all programs serve them all. */
@@ -178,8 +180,11 @@ class Run {
     });
     const { warmupMs, rounds, measuresLatency } = settings;
     const latency = measuresLatency ? unloadedMs + sweepDivisors.length * (rampMs + sweepMs) : 0;
-    const eachMs = startMs + warmupMs + latency + rounds * this.#roundMs;
-    this.#plannedMs = programs.size * eachMs + checkMs;
+    const sizes = Array.from(programs.values(), machinesOf);
+    const meanSize = sum(sizes) / sizes.length;
+    this.#warmupsMs = sizes.map((size) => warmupMs * Math.max(1, size / meanSize));
+    const eachMs = startMs + latency + rounds * this.#roundMs;
+    this.#plannedMs = programs.size * eachMs + sum(this.#warmupsMs) + checkMs;
   }
 
   /** The duration of one program's part of a round. */
@@ -233,15 +238,12 @@ class Run {
    * take turns, so that each meets the clients that another adds to the population.
    */
   async #warmUp(): Promise<void> {
-    const sizes = this.systems.map(({ supervisor }) => supervisor.nodes.length);
     let waiting = this.systems.map(({ program }, index) => ({
       index,
       commands: warmupCommands * entryPartitions(program),
-      ms: this.#settings.warmupMs * Math.max(1, (sizes.length * at(sizes, index)) / sum(sizes)),
+      ms: at(this.#warmupsMs, index),
     }));
-    const longestMs = sum(waiting.map(({ ms }) => ms));
-    this.#plannedMs += longestMs - sizes.length * this.#settings.warmupMs;
-    this.#step('warm up', longestMs);
+    this.#step('warm up', sum(this.#warmupsMs));
     for (const system of this.systems) await targetLeader(system);
     while (waiting.length > 0) {
       for (const left of waiting) {

@@ -4,6 +4,7 @@ import { readdirSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { parseJson } from '../../base/json-document.ts';
+import { memoized } from '../../base/memoized.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import { type Topology, type TopologyNode, wireTopology } from '../../engine/exec/topology.ts';
@@ -89,10 +90,11 @@ export function openSource(folder: string): Result<Source, Refusal> {
 /** Recovers the disk of every node that has one, as its next start would. */
 export function readImages(source: Source, functions: ExternalFunctions): Result<Images, Refusal> {
   const topology = wireTopology(source.lineage.program, functions);
+  const marksOf = memoized((disk: Disk) => new Marks(disk, topology.nodes.length));
   const images = new Map<string, Image>();
   for (const node of topology.nodes) {
     if (diskCodecs(topology, node).length === 0) continue;
-    const image = readImage(source, topology, node);
+    const image = readImage(source, topology, node, marksOf);
     if (image.kind === 'err') return image;
     images.set(node.name, image.value);
   }
@@ -192,7 +194,12 @@ function readJson(disk: Disk, file: string): unknown {
   return parsed.kind === 'ok' ? parsed.value : null;
 }
 
-function readImage(source: Source, topology: Topology, node: TopologyNode): Result<Image, Refusal> {
+function readImage(
+  source: Source,
+  topology: Topology,
+  node: TopologyNode,
+  marksOf: (disk: Disk) => Marks,
+): Result<Image, Refusal> {
   const found = source.nodes.get(node.name);
   if (found === undefined) {
     return refuse(
@@ -205,7 +212,6 @@ function readImage(source: Source, topology: Topology, node: TopologyNode): Resu
     return refuse('environment', `${disk.name} must not be used: ${volume.retired}`);
   }
   const owner = { plan: volume.plan, node: node.name };
-  const marksOf = (folder: Disk): Marks => new Marks(folder, topology.nodes.length);
   const last = lastDurableTick(disk, volume, marksOf(disk), node.index);
   if (last.kind === 'err') return refuse('environment', last.error);
   const recovered = recover(disk, owner, diskCodecs(topology, node), last.value);

@@ -1,5 +1,9 @@
 /** The resource limits of a node. Those that clients share are in `wire/limits.ts`. */
-import { defaultExecLimits, type ExecLimits } from '../../engine/exec/node-code.ts';
+import {
+  defaultBatchMax,
+  defaultExecLimits,
+  type ExecLimits,
+} from '../../engine/exec/node-code.ts';
 import { defaultWireLimits, type WireLimits } from '../wire/limits.ts';
 
 export interface RuntimeLimits extends WireLimits {
@@ -86,7 +90,7 @@ export const defaultRuntimeLimits: RuntimeLimits = {
   frameMs: 10_000,
   connectMs: 1_000,
   connectionsMax: 512,
-  batchMax: 1024,
+  batchMax: defaultBatchMax,
   batchMs: 20,
   inboxHigh: 16_384,
   behindMs: 2_000,

@@ -27,6 +27,7 @@ import type { Batching } from './node/dispatcher.ts';
 import { type HostFailure, NodeHost, orSystemError } from './node/host.ts';
 import { lacksDurableWitness } from './node/membership.ts';
 import { guardedFunctions } from './runaway-calls.ts';
+import { reportFault } from './status.ts';
 import { type ProgramRecord, writeRecord } from './volume.ts';
 
 /** The settings of V8 that a node makes when it starts. */
@@ -116,17 +117,13 @@ export async function serveNode(
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
     return err({ kind: 'log', message: `cannot use ${folder}: ${reason}` });
   }
-  const reportFault = (fault: string): void => {
-    const { counters } = host.status();
-    counters.faults += 1;
-    counters.lastFault = fault;
-    logger.warn({ fault }, 'the program has faulted');
-  };
+  const onFault = (fault: string): void =>
+    reportFault({ counters: host.status().counters, logger }, fault);
   const code = compileRole(program, defined(roleNamed(program, identity.role), 'a role'), {
     ...defaultCompileOptions,
     limits: limits.exec,
     source: settings.source,
-    functions: { ...guardedFunctions(program, disk, reportFault), ...functions },
+    functions: { ...guardedFunctions(program, disk, onFault), ...functions },
     members: (role) => memberCount(program, role, settings.clients),
   });
   const { registry, timings, server } = nodeMetrics(name, () => host.status());

@@ -4,6 +4,7 @@
  */
 
 import type { Refusal } from '../wire/handshake.ts';
+import type { Logger } from './logger.ts';
 
 /** Totals since the process started. */
 export interface Counters {
@@ -95,3 +96,13 @@ export interface NodeStatus {
 
 /** Receives durations in milliseconds, for histograms. `metrics.ts` says what each one is. */
 export type Timings = Readonly<Record<'batch' | 'flush' | 'quota', (ms: number) => void>>;
+
+/** Counts and logs a fault that the node survives. */
+export function reportFault(
+  { counters, logger }: { readonly counters: Counters; readonly logger: Logger },
+  fault: string,
+): void {
+  counters.faults += 1;
+  counters.lastFault = fault;
+  logger.warn({ fault }, 'the program has faulted');
+}

@@ -7,7 +7,7 @@
  * reliable messages, and `mark` the sender's last durable tick. `signals.ts` has the other control
  * frames.
  */
-import { parseJson } from '../../base/json-document.ts';
+import { isJsonObject, type JsonObject, parseJson } from '../../base/json-document.ts';
 import type { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import { WireFault } from './wire-fault.ts';
@@ -135,7 +135,7 @@ export function readSequence(from: ByteReader): number {
 export function readHello(payload: ByteReader): Hello {
   const body = readJson(payload);
   const { from } = body;
-  if (!isRecord(from)) throw new WireFault('bad-value');
+  if (!isJsonObject(from)) throw new WireFault('bad-value');
   const { kind } = from;
   return {
     compart: naturalField(body, 'compart'),
@@ -184,16 +184,10 @@ function processOf(body: JsonObject): ProcessIdentity {
   };
 }
 
-type JsonObject = Readonly<Record<string, unknown>>;
-
 function readJson({ bytes, at, end }: ByteReader): JsonObject {
   const body = parseJson(bytes.toString('utf8', at, end));
-  if (body.kind === 'err' || !isRecord(body.value)) throw new WireFault('bad-value');
+  if (body.kind === 'err' || !isJsonObject(body.value)) throw new WireFault('bad-value');
   return body.value;
-}
-
-function isRecord(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function naturalField(body: JsonObject, field: string): number {

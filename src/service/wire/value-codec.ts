@@ -111,18 +111,21 @@ const asciiDecoders: readonly ((bytes: Buffer, at: number) => string)[] = Array.
 /** From this size in bytes, a native test for ASCII is faster than a loop. */
 const scannedMax = 256;
 
+function isAsciiBetween(bytes: Buffer, start: number, end: number): boolean {
+  if (end - start >= scannedMax) return isAscii(bytes.subarray(start, end));
+  for (let at = start; at < end; at++) if ((bytes[at] as number) >= 0x80) return false;
+  return true;
+}
+
 export function getString(from: ByteReader): string {
   const size = from.count();
   const { bytes, at } = from;
   const end = at + size;
   from.at = end;
-  if (size < scannedMax) {
-    let offset = at;
-    while (offset < end && (bytes[offset] as number) < 0x80) offset += 1;
-    const short = offset === end ? asciiDecoders[size] : undefined;
-    if (short !== undefined) return short(bytes, at);
-    if (offset === end) return bytes.toString('latin1', at, end);
-  } else if (isAscii(bytes.subarray(at, end))) return bytes.toString('latin1', at, end);
+  if (isAsciiBetween(bytes, at, end)) {
+    const decodeShort = asciiDecoders[size];
+    return decodeShort === undefined ? bytes.toString('latin1', at, end) : decodeShort(bytes, at);
+  }
   if (!isUtf8(bytes.subarray(at, end))) throw new WireFault('bad-value');
   return bytes.toString('utf8', at, end);
 }

@@ -8,6 +8,7 @@ import {
   renderDiagnostics,
 } from '../../base/diagnostic-text.ts';
 import { jsonText } from '../../base/json-document.ts';
+import { err, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
 import type { LoadError } from '../api/load.ts';
 import { EXIT, type ExitStatus } from './exit-status.ts';
@@ -23,6 +24,15 @@ const ERROR_SCHEMA = 'compart/error@1';
 /** A failure caused by invalid input that has no source text, such as a flag. */
 export function inputError(...diagnostics: readonly Diagnostic[]): Failure {
   return { status: EXIT.input, diagnostics, source: null };
+}
+
+/** Refuses a file or a flag that cannot be used. */
+export function unusable(
+  what: string,
+  problem: string,
+  help: readonly string[] = [],
+): Result<never, Failure> {
+  return err(inputError(commandMessages.report('CF0090', undefined, { what, problem, help })));
 }
 
 /** A failure caused by errors in `source`. */

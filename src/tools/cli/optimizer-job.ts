@@ -76,7 +76,7 @@ async function optimizeWithFallback(
 
 async function optimizeText(
   { terminal }: Context,
-  { source, consistency }: ProgramText,
+  { source, guarantee }: ProgramText,
   job: Job,
 ): Promise<Result<JobResult, Failure>> {
   const { limitMs, ...request } = job;
@@ -117,7 +117,7 @@ async function optimizeText(
     return ok({
       optimized: result.value,
       document: withTiming(
-        { ...result.value.document, ...(consistency && { consistency }) },
+        { ...result.value.document, ...(guarantee && { consistency: guarantee }) },
         interrupt,
         elapsedMs,
       ),

@@ -7,7 +7,7 @@ import { Prng } from '../../../src/base/prng.ts';
 import type { ExternalFunctions } from '../../../src/engine/exec/functions.ts';
 import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
 import type { Value } from '../../../src/engine/exec/value.ts';
-import { hasExterns } from '../../../src/service/dfir/project.ts';
+import { hasExterns } from '../../../src/language/ir/schema.ts';
 import { codeOf, message, programOf } from '../../engine/exec/role-runner.ts';
 import { examples as sources } from '../../language/syntax/examples.ts';
 import { dispenser } from '../../support/dispenser.ts';

@@ -52,6 +52,7 @@ const tickVariables: Lines = [
   // A fast-path run: the number of handled inputs, their messages, how many of those precede the
   // first disk write, and the outbox length after the last handled input.
   'let TAKEN = 0, SENT = NOTHING, CUT = 0, DONE = 0;',
+  // False while a tick runs without limits.
   'let LIMITED = true;',
   // A fast path that has committed cannot abort.
   'function outOfSteps() { if (LIMITED && !COMMITTED) tooManySteps(); }',

@@ -1,6 +1,6 @@
 /** Accumulates the messages, derived facts and flushes of each process for a load profile. */
 import { at, defined } from '../../../base/assert.ts';
-import { groupBy } from '../../../base/collections.ts';
+import { groupBy, sum } from '../../../base/collections.ts';
 import { sortedBy } from '../../../base/order.ts';
 import { type KeySketch, keySketch } from '../../../language/plan/key-sketch.ts';
 import type {
@@ -128,7 +128,7 @@ export class LoadCounter {
 /** A rough measure of work, messages plus derived facts. A cost model may rank members otherwise. */
 function workOf(load: RoleLoad): number {
   const flows = [...Object.values(load.received), ...Object.values(load.sent)];
-  const derived = Object.values(load.derived).reduce((sum, count) => sum + count, 0);
+  const derived = sum(Object.values(load.derived));
   return flows.reduce((sum, { messages }) => sum + messages, derived);
 }
 

@@ -1,5 +1,6 @@
 /** Profiles a program's declared workload, with size limits and diagnostics around the profiler. */
 
+import { sum } from '../../../base/collections.ts';
 import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { runTimeSliced } from '../../../base/time-slice.ts';
@@ -56,7 +57,7 @@ export async function measureWorkload(
   const { name, roles, workload } = program;
   if (workload === null) return err([planMessages.report('PL0001', undefined, { program: name })]);
   const sizes = roles.map((role) => role.clauses.length);
-  const clauses = sizes.reduce((sum, size) => sum + size, 0);
+  const clauses = sum(sizes);
   const isTooLong = clauses > measuredClausesMax || Math.max(...sizes) > measuredRoleClausesMax;
   const isUneven = workload.zipf !== undefined || workload.commands.some(({ toAny }) => toAny);
   const commands = isUneven ? sampledCommands : defaultLoadOptions.commands;

@@ -12,6 +12,7 @@ import type { Prng } from '../../../base/prng.ts';
 import type { TimeSliced } from '../../../base/time-slice.ts';
 import type { TickCounts } from '../../../language/plan/load-profile.ts';
 import { CompiledEvaluator } from '../../exec/evaluator.ts';
+import { defaultBatchMax, ownPerInput } from '../../exec/node-code.ts';
 import type { NodeInput, NodeState, Outgoing } from '../../exec/node-state.ts';
 import type { Deployment, Process } from '../deployment.ts';
 import { EventQueue } from '../event-queue.ts';
@@ -27,9 +28,6 @@ export interface Started {
   readonly prng: Prng;
 }
 
-/** The runtime's defaults for the most inputs of a batch, and the most own messages after them. */
-const batchMax = 1024;
-const ownMax = 4096;
 /** The most timers that may fire, and rounds that may pass, while clients wait. */
 const waitsMax = 500;
 
@@ -131,7 +129,8 @@ class SaturatedRun {
 
   #evaluate(node: RunningNode): void {
     const { evaluator, inbox, process } = node;
-    const { ticks, fault, own } = evaluator.evaluate(inbox.splice(0, batchMax), ownMax);
+    const batch = inbox.splice(0, defaultBatchMax);
+    const { ticks, fault, own } = evaluator.evaluate(batch, ownPerInput * defaultBatchMax);
     this.#hasFaulted ||= fault !== null;
     inbox.push(...(own?.left ?? []));
     node.batches += 1;

@@ -21,6 +21,7 @@ import { type BoundaryValues, boundaryValuesOf, clientChannels } from '../model/
 import type { CrashTarget } from '../model/crash.ts';
 import { makeEngine } from '../model/engine.ts';
 import { faultAssignments } from '../model/faults.ts';
+import { runsOf, startingRuns } from '../model/local-runs.ts';
 import { type Scope, scopeOfPlan } from '../model/scope.ts';
 import { System } from '../model/system.ts';
 import { trailOf } from '../model/trail.ts';
@@ -28,7 +29,7 @@ import { mapSteps, noDuplicate } from '../model/transitions.ts';
 import { isLossy } from '../refinement/quiescence.ts';
 import { withStaleReads } from '../refinement/stale-reads.ts';
 import type { Systems } from '../search/configuration.ts';
-import { InvariantChecker, runsOf, startingRuns } from '../search/invariant-checker.ts';
+import { InvariantChecker } from '../search/invariant-checker.ts';
 import { HistoryCheck } from './history-check.ts';
 import { isInScope, type RandomSubject, type RandomTask } from './random-run.ts';
 import { lastState, type ScheduledRun, schedule } from './scheduler.ts';

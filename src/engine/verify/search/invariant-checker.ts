@@ -13,7 +13,8 @@ import { Machine } from '../../exec/machine.ts';
 import { keyOfFact } from '../../exec/value.ts';
 import { InvariantMonitor, type TrackedFact, type Violation } from '../../sim/invariant-monitor.ts';
 import { BoundedCache } from '../model/caches.ts';
-import { type GlobalState, stopped } from '../model/global-state.ts';
+import type { GlobalState } from '../model/global-state.ts';
+import { runsOf, startingRuns } from '../model/local-runs.ts';
 import type { LocalRun } from '../model/local-steps.ts';
 import { Interner, packNumbers } from '../model/packed-numbers.ts';
 import type { System } from '../model/system.ts';
@@ -193,37 +194,5 @@ export class InvariantChecker {
       if (machine.settled) break;
     }
     return observations;
-  }
-}
-
-/** Returns the local runs that lead to the initial state. */
-export function startingRuns(system: System): StepActivity['runs'] {
-  return system.engine.places.map((_, process) => {
-    return { process, local: system.fresh(process), batch: [], ticks: null };
-  });
-}
-
-/** Returns the local runs that make up a transition. */
-export function runsOf(
-  system: System,
-  globalState: GlobalState,
-  { move }: Transition,
-): StepActivity['runs'] {
-  const localOf = (process: number): number => at(globalState.nodes, process);
-  switch (move.kind) {
-    case 'take': {
-      const { process, inputs, ticks } = move;
-      return [{ process, local: localOf(process), batch: inputs, ticks }];
-    }
-    case 'crash': {
-      if (move.target.how === 'stop') return [];
-      const alive = move.target.processes.filter((process) => localOf(process) !== stopped);
-      return alive.map((process) => {
-        const local = system.afterRestart(process, localOf(process));
-        return { process, local, batch: [], ticks: null };
-      });
-    }
-    case 'lose':
-      return [];
   }
 }

@@ -1,11 +1,10 @@
 /** Chooses how many inputs a node evaluates together, and knows whether the node keeps up. */
+
+import { ownPerInput } from '../../../engine/exec/node-code.ts';
 import type { RuntimeLimits } from '../limits.ts';
 
 /** A slow batch, perhaps one with a garbage collection, does not shrink the next below this size. */
 const batchMin = 16;
-
-/** A batch may have this many times more own messages than inputs. */
-const ownPerInput = 4;
 
 type Limits = Pick<RuntimeLimits, 'batchMax' | 'batchMs' | 'inboxHigh' | 'behindMs'>;
 

@@ -43,7 +43,14 @@ export type HostFailure =
 export interface HostOptions
   extends Omit<
     NodeOptions,
-    'log' | 'volume' | 'marks' | 'counters' | 'rejected' | 'restartsAlone' | 'onEnded'
+    | 'log'
+    | 'volume'
+    | 'marks'
+    | 'counters'
+    | 'rejected'
+    | 'restartsAlone'
+    | 'onRejected'
+    | 'onEnded'
   > {
   readonly disk: Disk;
   /** True if the node is known to have written durable state, so an empty folder means its loss. */
@@ -127,6 +134,7 @@ export class NodeHost {
       rejected: this.#rejected,
       restartsAlone: restartsAlone(options.topology.program, options.code),
       volume: { read: () => this.#record, update: (changes) => this.#update(changes) },
+      onRejected: (slot) => this.#rejected.push(slot),
       onEnded: (reason, message) => this.#handleEnd(reason, message, log),
     };
     return new Node(nodeOptions, opened?.image ?? null);
@@ -201,7 +209,7 @@ function checkedVolume(options: HostOptions): Result<VolumeRecord, string> {
   }
   if (record !== null && record.plan !== plan && (hasLog || isDurable)) {
     return err(
-      `${disk.name} holds the state of another plan; carry it over with \`optimize migrate\``,
+      `${disk.name} holds the state of another plan; start it with the plan and the version of compart that wrote it. \`optimize migrate\` carries over a program without a log`,
     );
   }
   if (isDurable && !hasLog && (expectsData || record !== null)) {

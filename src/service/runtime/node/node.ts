@@ -38,7 +38,7 @@ import type { Durability, DurableLog } from '../log/durable-log.ts';
 import type { Image } from '../log/log-files.ts';
 import type { Logger } from '../logger.ts';
 import type { Marks } from '../marks.ts';
-import type { Counters, NodeStatus, Timings } from '../status.ts';
+import { type Counters, type NodeStatus, reportFault, type Timings } from '../status.ts';
 import { InboundConnections } from '../transport/inbound.ts';
 import { Link } from '../transport/link.ts';
 import { Admission } from './admission.ts';
@@ -77,7 +77,8 @@ export interface NodeOptions {
   readonly restartsAlone: boolean;
   readonly counters: Counters;
   /** The slots of the commands that a replica has rejected. They outlast a restart in place. */
-  readonly rejected: Fact[];
+  readonly rejected: readonly Fact[];
+  readonly onRejected: (slot: Fact) => void;
   readonly timings: Timings;
   readonly batching: Batching;
   /** Null if the role has no durable relation. */
@@ -209,7 +210,8 @@ export class Node {
       links: this.#links,
       clients: this.#inbound,
       toSelf: (channel, fact, clause) => {
-        if (faultChannels.has(channel)) this.#report(this.#describe(commandFault(clause, fact)));
+        if (faultChannels.has(channel))
+          reportFault(this.#options, this.#describe(commandFault(clause, fact)));
         else onMessage(channel, fact);
       },
       onFault: (message) => {
@@ -508,7 +510,8 @@ export class Node {
   #evaluate(inputs: readonly NodeInput[], ownMax = 0): number {
     const log = this.#options.log;
     this.#hasEvaluatedInput ||= inputs.length > 0;
-    const { ticks, fault, skipped, own } = this.#evaluator.evaluate(inputs, ownMax);
+    const { ticks, fault, skipped, rejected, own } = this.#evaluator.evaluate(inputs, ownMax);
+    if (rejected !== undefined) this.#options.onRejected(rejected);
     const evaluated = inputs.length + (own?.taken ?? 0);
     for (const input of own?.left ?? []) this.#enqueue(input);
     for (const each of skipped) this.#survive(this.#describe(each));
@@ -550,14 +553,8 @@ export class Node {
   /** Reports a fault of the program. Returns false if the node must stop because of it. */
   #survive(fault: string): boolean {
     if (this.#options.limits.exec.onFault === 'stop') return false;
-    this.#report(fault);
+    reportFault(this.#options, fault);
     return true;
-  }
-
-  #report(fault: string): void {
-    this.#counters.faults += 1;
-    this.#counters.lastFault = fault;
-    this.#options.logger.warn({ fault }, 'the program has faulted');
   }
 
   #handleFlushed(tick: number): void {

@@ -11,7 +11,7 @@ import { checkLattices } from '../../api/load.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { inputError, reportFailure, showDiagnostics } from '../failure.ts';
-import { noteConsistency, noteShipped } from '../input/files.ts';
+import { noteGuarantee, noteShipped } from '../input/files.ts';
 import { readProgramText } from '../input/program-text.ts';
 import { readSettings } from '../options/values.ts';
 import { wrap } from '../terminal/layout.ts';
@@ -49,7 +49,7 @@ export async function checkCommand(
       continue;
     }
     if (text.value.isShipped) noteShipped(terminal, file);
-    noteConsistency(terminal, text.value);
+    noteGuarantee(terminal, text.value.guarantee);
     const { source } = text.value;
     const loaded = loadProgram(source, { set: set.value });
     const laws = loaded.kind === 'ok' ? await checkLattices(loaded.value) : [];

@@ -6,13 +6,12 @@ import { invariant } from '../../../base/assert.ts';
 import { counted } from '../../../base/counted.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import type { Source } from '../../../base/source.ts';
-import { hasJavaScript } from '../../../language/ir/schema.ts';
+import { hasExterns, hasJavaScript } from '../../../language/ir/schema.ts';
 import type { Checked } from '../../../language/syntax/load.ts';
 import {
   type Described,
   externsPath,
   type Files,
-  hasExterns,
   manifestPath,
   standaloneProject,
 } from '../../../service/dfir/project.ts';

@@ -19,7 +19,7 @@ import { type PoolOutcome, verifyInWorkers } from '../../api/verify-pool.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { errorDocument, type Failure, inputError, loadFailure, reportFailure } from '../failure.ts';
-import { checkWritable, noteConsistency, noteShipped } from '../input/files.ts';
+import { checkWritable, noteGuarantee, noteShipped } from '../input/files.ts';
 import { readAsRequested } from '../input/obtain-plan.ts';
 import { selectContract } from '../input/read-program.ts';
 import { planningWords } from '../options/planning.ts';
@@ -232,7 +232,7 @@ async function readSubject(
     return ok({ name, original: specificationOf(read.value.plan), plan: program, logs });
   }
   if (read.value.isShipped) noteShipped(terminal, file);
-  noteConsistency(terminal, read.value);
+  noteGuarantee(terminal, read.value.guarantee);
   const loaded = await loadLawful(read.value.source, set.value, functions);
   if (loaded.kind === 'err') return err(loadFailure(loaded.error));
   const checked = loaded.value;

@@ -3,7 +3,7 @@
 import { reachable } from '../../../base/graph.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { staticVerdicts } from '../../../language/analysis/consistency/verdicts.ts';
-import { namesReadBy } from '../../../language/ir/clause.ts';
+import { derivedFrom, namesReadBy } from '../../../language/ir/clause.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { roleNamed } from '../../../language/ir/schema.ts';
 import { machinesOf } from '../../../language/ir/size.ts';
@@ -27,25 +27,25 @@ export function withConsistency(
     if (level === 'convergent') return ok({ ...text, ...withStaleReads(loaded.value) });
     return ok({
       ...text,
-      consistency: `linearizable: the plan behaves like one process, and no read is stale${repetitionText(written)}`,
+      guarantee: `linearizable: the plan behaves like one process, and no read is stale${repetitionText(written)}`,
     });
   }
   const weak = staticVerdicts(written).find(({ consistency }) => consistency === 'convergent');
   if (weak === undefined) {
     return ok({
       ...text,
-      consistency: `that of the protocol as written, which is not shown to be ${level}`,
+      guarantee: `that of the protocol as written, which is not shown to be ${level}`,
     });
   }
   if (level === 'convergent')
-    return ok({ ...text, consistency: `\`${weak.channel}\` is convergent as written` });
+    return ok({ ...text, guarantee: `\`${weak.channel}\` is convergent as written` });
   const help = 'relax to `--consistency convergent`, or write one role and pass `--tolerate 1`';
   return err(
     unmet(`no plan is known to be linearizable: \`${weak.channel}\` is only convergent`, help),
   );
 }
 
-function withStaleReads(checked: Checked): Pick<InputText, 'source' | 'consistency'> {
+function withStaleReads(checked: Checked): Pick<InputText, 'source' | 'guarantee'> {
   const { written, program, source } = checked;
   const stores = storesOf(written);
   const reads = stores
@@ -58,7 +58,7 @@ function withStaleReads(checked: Checked): Pick<InputText, 'source' | 'consisten
     const hasLog = written.roles.some(({ log }) => log !== undefined);
     return {
       source,
-      consistency: `linearizable${hasLog ? ', with a log' : ''}: ${cause}${repetitionText(written)}`,
+      guarantee: `linearizable${hasLog ? ', with a log' : ''}: ${cause}${repetitionText(written)}`,
     };
   }
   const strict = reads.filter((each) => !isStale(each)).map(({ name }) => name);
@@ -66,19 +66,18 @@ function withStaleReads(checked: Checked): Pick<InputText, 'source' | 'consisten
   const names = reads.map(({ name }) => `\`${name}\``).join(' and ');
   return {
     source: { ...source, text },
-    consistency: `convergent: ${names} may miss recent writes`,
+    guarantee: `convergent: ${names} may miss recent writes`,
   };
 }
 
 /** A write that arrives twice executes twice, even on one process. */
 function repetitionText(program: Program): string {
   const repeated = storesOf(program).flatMap(({ clauses, inputs }) => {
-    const readersOf = (name: string) => clauses.filter((each) => namesReadBy(each).includes(name));
-    const reachedBy = (name: string) =>
-      reachable(readersOf(name), ({ head }) => readersOf(head.relation));
-    return inputs
-      .filter(({ flags }) => flags.duplicating && !flags.once)
-      .filter(({ name }) => [...reachedBy(name)].some(({ kind }) => kind === 'next'));
+    const readByWrites = clauses.filter(({ kind }) => kind === 'next').flatMap(namesReadBy);
+    return inputs.filter(({ name, flags }) => {
+      const affected = reachable([name], (each) => derivedFrom(clauses, each));
+      return flags.duplicating && !flags.once && readByWrites.some((each) => affected.has(each));
+    });
   });
   if (repeated.length === 0) return '';
   const names = repeated.map(({ name }) => `\`${name}\``).join(' or ');

@@ -28,7 +28,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 export interface ProgramText {
   readonly source: Source;
   /** One sentence on how the program meets `--consistency`, if that is given. */
-  readonly consistency?: string;
+  readonly guarantee?: string;
   /** Of a lifted class: the same class over a log, which can be partitioned. */
   readonly fallback?: ProgramText;
   /** With `--tolerate 0`: the program as it is written, which tolerates no less. */
@@ -216,9 +216,6 @@ export function noteShipped({ err }: Terminal, file: string): void {
   err.write(`${wrap(text, err.columns, 2).join('\n')}\n`);
 }
 
-export function noteConsistency(
-  { err }: Terminal,
-  { consistency }: Pick<ProgramText, 'consistency'>,
-): void {
-  if (consistency !== undefined) err.write(`${wrap(consistency, err.columns, 2).join('\n')}\n`);
+export function noteGuarantee({ err }: Terminal, guarantee: string | undefined): void {
+  if (guarantee !== undefined) err.write(`${wrap(guarantee, err.columns, 2).join('\n')}\n`);
 }

@@ -12,7 +12,7 @@ import { commandMessages } from '../messages.ts';
 import { type JobResult, runJob } from '../optimizer-job.ts';
 import { type Job, readJob } from '../options/optimizer.ts';
 import { type PlanFlags, planningWords } from '../options/planning.ts';
-import { noteConsistency, noteShipped, type ProgramText } from './files.ts';
+import { noteGuarantee, noteShipped, type ProgramText } from './files.ts';
 import { type PlanOrProgram, readPlanOrProgram } from './read-plan.ts';
 
 export interface ObtainedPlan {
@@ -101,7 +101,7 @@ export async function readAsRequested(
   const { document } = plan;
   const size = counted(document.plan.machines, 'machine');
   terminal.err.write(`using a plan on ${size}, which survives ${survivalText(document)}\n`);
-  noteConsistency(terminal, document);
+  noteGuarantee(terminal, document.consistency);
   return ok({ kind: 'plan', plan });
 }
 

@@ -1,7 +1,8 @@
 /** Reads the text of a program, with its options and the files that it imports. */
 
+import { defined } from '../../../base/assert.ts';
+import { memoized } from '../../../base/memoized.ts';
 import { err, map, ok, type Result } from '../../../base/result.ts';
-import type { Source } from '../../../base/source.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { machinesOf } from '../../../language/ir/size.ts';
 import { withReplication } from '../../../language/syntax/services.ts';
@@ -47,7 +48,7 @@ async function withOptions(
   if (options.kind === 'err') return err(inputError(...options.error));
   const isClass = path.endsWith('.ts');
   const main = isClass
-    ? await programOfClass(text.source, path, options.value)
+    ? await programOfClass(text, options.value)
     : ok({ source: withReplication(text.source, options.value) });
   if (main.kind === 'err') return main;
   const linked = link(main.value, path);
@@ -68,9 +69,9 @@ export function withSingleReplicas(
 ): ProgramText | null {
   if (written === undefined || machinesOf(written) > 1 || written.roles.some(({ log }) => log))
     return null;
-  const consistency =
+  const guarantee =
     'linearizable. One process misses a requirement, so this is a plan for `--tolerate 0`.';
-  const linked = link({ source: withReplication(source, { tolerate: 0 }), consistency }, '.');
+  const linked = link({ source: withReplication(source, { tolerate: 0 }), guarantee }, '.');
   return linked.kind === 'ok' ? linked.value : null;
 }
 
@@ -83,20 +84,24 @@ function link(text: ProgramText, path: string): Result<ProgramText, Failure> {
 }
 
 /** The TypeScript compiler takes long to load, so only a class loads it. */
+const compiledClass = memoized(async ({ source, path }: InputText) => {
+  const { compileClass } = await import('../../../frontends/class/compile.ts');
+  return compileClass(source, defined(path, 'a class is read from a file'));
+});
+
 async function programOfClass(
-  source: Source,
-  path: string,
+  text: InputText,
   options: Replication,
 ): Promise<Result<ProgramText, Failure>> {
-  const { compileClass } = await import('../../../frontends/class/compile.ts');
-  const compiled = await compileClass(source, path);
+  const { source } = text;
+  const compiled = await compiledClass(text);
   if (compiled.kind === 'err') return err(sourceError(compiled.error, source));
   const { role } = compiled.value;
   if (options.consistency !== 'convergent') {
-    const consistency = 'linearizable: the calls of a key run one after the other';
+    const guarantee = 'linearizable: the calls of a key run one after the other';
     return ok({
       source: withReplication(role, options),
-      ...(options.consistency && { consistency }),
+      ...(options.consistency && { guarantee }),
     });
   }
   const { convergentProgram } = await import('../../../frontends/class/convergent.ts');
@@ -107,12 +112,12 @@ async function programOfClass(
   );
   const withLog = (reason: string): ProgramText => ({
     source: withReplication(role, { ...options, tolerate }),
-    consistency: `linearizable, with a log. ${reason}`,
+    guarantee: `linearizable, with a log. ${reason}`,
   });
   if (lifted.kind === 'err') return ok(withLog(lifted.error));
   return ok({
     source: { ...role, text: lifted.value.text },
-    consistency: `convergent, without coordination. ${lifted.value.claim}`,
+    guarantee: `convergent, without coordination. ${lifted.value.claim}`,
     fallback: withLog(
       'The lifted class misses a requirement, because its keys cannot be partitioned.',
     ),

@@ -13,7 +13,7 @@ import type { Context } from '../context.ts';
 import { type Failure, inputError, loadFailure, showDiagnostics } from '../failure.ts';
 import { commandMessages } from '../messages.ts';
 import { warnIfUncertified } from '../report/certificate.ts';
-import { noteConsistency, noteShipped } from './files.ts';
+import { noteGuarantee, noteShipped } from './files.ts';
 import { readAsRequested } from './obtain-plan.ts';
 import type { PlanOrProgram } from './read-plan.ts';
 
@@ -90,7 +90,7 @@ export async function loadInput(
   }
   const { source, isShipped } = input;
   if (isShipped) noteShipped(terminal, file);
-  noteConsistency(terminal, input);
+  noteGuarantee(terminal, input.guarantee);
   const loaded = await loadLawful(source, set, functions);
   if (loaded.kind === 'err') return err(loadFailure(loaded.error));
   showDiagnostics(terminal.err, loaded.value.warnings, source);

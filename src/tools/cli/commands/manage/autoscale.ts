@@ -8,9 +8,8 @@ import type { AutoscaleOptions } from '../../../../service/manage/autoscale.ts';
 import type { Release, Target } from '../../../../service/manage/release.ts';
 import { loadPlan } from '../../../api/load.ts';
 import { cliEntry } from '../../../api/shipped-folder.ts';
-import { type Failure, inputError } from '../../failure.ts';
+import { type Failure, inputError, unusable } from '../../failure.ts';
 import { managedRules, processesOf, targetOf, withGroups } from '../../input/target.ts';
-import { commandMessages } from '../../messages.ts';
 import { readModel } from '../../options/optimizer.ts';
 import { allParsed, readInteger } from '../../options/values.ts';
 
@@ -33,13 +32,11 @@ export async function readAutoscaling(
   flags: AutoscaleFlags,
   first: Target | string,
 ): Promise<Result<Autoscaling | null, Failure>> {
-  const refuse = (what: string, problem: string) =>
-    err(inputError(commandMessages.report('CF0090', undefined, { what, problem, help: [] })));
   if (flags.autoscale === undefined) return ok(null);
   if (typeof first === 'string')
-    return refuse('--autoscale', `the deployment is fixed, because ${first}`);
+    return unusable('--autoscale', `the deployment is fixed, because ${first}`);
   if (flags.machines === undefined)
-    return refuse('--autoscale', 'it needs a limit, such as --machines 30');
+    return unusable('--autoscale', 'it needs a limit, such as --machines 30');
   const parsed = allParsed({
     machines: readInteger(
       '--machines',

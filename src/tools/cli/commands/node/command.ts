@@ -33,10 +33,9 @@ import { clausePlaces } from '../../../api/clause-places.ts';
 import { attempt } from '../../../api/import-files.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
-import { type Failure, inputError, reportFailure } from '../../failure.ts';
+import { type Failure, inputError, reportFailure, unusable } from '../../failure.ts';
 import { exists, readText } from '../../input/files.ts';
 import { type RunnableOptions, readDeployable } from '../../input/read-program.ts';
-import { commandMessages } from '../../messages.ts';
 import { type RuntimeFlags, readRuntimeFlags } from '../../options/runtime.ts';
 import { allParsed, badValue, oneOf, optional, type Parsed } from '../../options/values.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
@@ -189,8 +188,4 @@ function readNodeCredentials(folder: string, name: string): Result<Credentials, 
 function readAddress(flag: string, text: string): Parsed<Address> {
   const address = parseAddress(text);
   return address === null ? badValue(flag, text, 'HOST:PORT') : ok(address);
-}
-
-function unusable(what: string, problem: string, help: readonly string[]): Result<never, Failure> {
-  return err(inputError(commandMessages.report('CF0090', undefined, { what, problem, help })));
 }

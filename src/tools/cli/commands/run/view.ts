@@ -22,6 +22,11 @@ interface Reading {
   readonly answered: number;
 }
 
+/** Returns the growth of a counter. A process that restarts counts from zero again. */
+function growth(before = 0, now = 0): number {
+  return Math.max(0, now - before);
+}
+
 /** Formats rates over the interval since the previous call. */
 export class RunView {
   readonly #supervisor: Running;
@@ -46,11 +51,8 @@ export class RunView {
     const diverged = nodes.filter(({ faults }) =>
       faults?.latest.startsWith(divergenceMessage),
     ).length;
-    // A process that restarts counts from zero again.
-    const received = now.received.map((count, at) =>
-      Math.max(0, count - (before.received[at] ?? 0)),
-    );
-    const messages = sum(received) / seconds;
+    const messages =
+      sum(nodes.map((_, at) => growth(before.received[at], now.received[at]))) / seconds;
     const queued = sum(nodes.map(({ status }) => status?.queued ?? 0));
     const waiting = sum(nodes.map(({ status }) => status?.inbox ?? 0));
     const parts = [
@@ -71,7 +73,7 @@ export class RunView {
     const header = ['node', 'pid', 'address', 'state', 'in', 'out', 'waiting', 'queued', 'cpu'];
     const rows = this.#supervisor.nodes.map((node, at) => {
       const perSecond = (key: 'received' | 'sent' | 'cpuUs'): number =>
-        Math.max(0, (now[key][at] ?? 0) - (before[key][at] ?? 0)) / seconds;
+        growth(before[key][at], now[key][at]) / seconds;
       // One percent of a core is 10,000 µs of CPU time per second.
       const cpuPercent = perSecond('cpuUs') / 10_000;
       return [

@@ -83,7 +83,8 @@ impl Volume {
             }
             if record.plan != plan && (has_log || is_durable) {
                 return refuse(
-                    " holds the state of another plan; carry it over with `optimize migrate`"
+                    " holds the state of another plan; start it with the plan and the version of \
+                     compart that wrote it. `optimize migrate` carries over a program without a log"
                         .into(),
                 );
             }
