@@ -90,6 +90,7 @@ import {
 } from './rewrite/services.ts';
 import { usedCuts } from './rewrite/used-cuts.ts';
 import {
+  batchSizeOf,
   hostsOfBatchers,
   isWorthSearching,
   lineageOf,
@@ -680,8 +681,11 @@ async function extract(
     seed: request.seed,
     print: printChecked,
     run: original.profile,
-    serviceSteps: rewritten.map(({ step, design, program }) => {
-      return { rule: step.rule, at: step.role, summary: step.summary, design, after: program };
+    serviceSteps: rewritten.map((each) => {
+      const { rule, role, summary } = each.step;
+      const batchSize = batchSizeOf(each, role);
+      const step = { rule, at: role, summary, design: each.design, after: each.program };
+      return batchSize === null ? step : { ...step, batchSize };
     }),
     before: [...rewritten.map(({ step }) => step.before), ...passInputs],
   });

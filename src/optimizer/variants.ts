@@ -226,6 +226,19 @@ function countsOf(
   return [...counts, { parameter: groups, min: 2, role: null, shareOf: byKey }];
 }
 
+/** Returns the mean number of commands in the batches of a role, or null if it has closed none. */
+export function batchSizeOf({ checked, program, profile }: Variant, role: string): number | null {
+  const parts = 'services' in checked && checked.services.find((each) => each.role === role);
+  if (!parts) return null;
+  const clauses = program.roles.flatMap((each) => each.clauses);
+  const factsOf = (relation: string): number => {
+    const deriving = clauses.filter(({ head }) => head.relation === parts.name(relation));
+    return sum(profile.roles.flatMap(({ derived }) => deriving.map(({ id }) => derived[id] ?? 0)));
+  };
+  const batches = factsOf('closed');
+  return batches === 0 ? null : Math.round(factsOf('piece') / batches);
+}
+
 function messagesOf(arrivals: ComponentLoad['arrivals']): number {
   return sum(arrivals.map(({ messages }) => messages));
 }

@@ -35,6 +35,7 @@ const role = z.object({
   partitionKey: texts,
   clauses: texts,
   utilization: amount.exactOptional(),
+  messages: amount.exactOptional(),
 });
 
 const summary = z.object({
@@ -120,6 +121,7 @@ const step = z.object({
   witness: z.looseObject({}),
   before: figures,
   after: figures,
+  batchSize: amount.exactOptional(),
   deployment: summary.exactOptional(),
   ir: z.string(),
   status: z.enum(['certified', 'uncertified']),

@@ -18,7 +18,7 @@ import type {
 } from './document.ts';
 
 /** The fields of a `PlanRole` that follow from the program alone. */
-export type RoleDescription = Omit<PlanRole, 'by' | 'utilization'>;
+export type RoleDescription = Omit<PlanRole, 'by' | 'utilization' | 'messages'>;
 
 /** Describes every role except the clients. */
 export function describeRoles(program: Program): readonly RoleDescription[] {
@@ -98,6 +98,16 @@ export function summarize(
     partitionKey: commandKey(role, channels),
   }));
   return { machines, roles: brief, predicted, ...(traffic && { traffic }) };
+}
+
+/** Returns the CPU time per command of a role's busiest process, or the bottleneck's, in µs. */
+export function timeOf(
+  { predicted }: DeploymentSummary,
+  role?: Pick<PlanRole, 'utilization'>,
+): number {
+  if (predicted.throughput === 0) return 0;
+  const utilization = role === undefined ? 1 : (role.utilization ?? 0);
+  return (1e6 * utilization) / predicted.throughput;
 }
 
 /** Returns the distinct expressions that route a role's inbound channels, if it is partitioned. */

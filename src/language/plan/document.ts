@@ -299,6 +299,8 @@ export interface PlanRole {
   readonly clauses: readonly string[];
   /** The utilization of the role's busiest machine at the predicted throughput, from 0 to 1. */
   readonly utilization?: number;
+  /** The messages per command that the role's busiest process exchanges with other processes. */
+  readonly messages?: number;
 }
 
 export interface PlanChannel {
@@ -371,6 +373,8 @@ export interface TraceStep extends StepResult {
   readonly before: { readonly throughput: number; readonly machines: number };
   /** The same figures after the step. */
   readonly after: { readonly throughput: number; readonly machines: number };
+  /** If the step changes the design of a batched role: the commands per batch in its profile. */
+  readonly batchSize?: number;
   /** The deployment after the step. */
   readonly deployment?: DeploymentSummary;
   /** The source text of the whole program after the step. */

@@ -38,11 +38,11 @@ import { splitsOf } from '../rewrite/clause-splits.ts';
 import type { PassStep } from '../rewrite/normalize.ts';
 import type { Application, Saturated } from '../rewrite/saturate.ts';
 import { baselineOf } from './baseline.ts';
-import { leavesOfTree, type PlanForest } from './cheapest-plan.ts';
+import { leavesOfTree, type PlacedLeaf, type PlanForest } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
 import type { Extracted } from './extract.ts';
 import { forestAfterSteps, originalForest, placeForest, respelled, stepsOf } from './place.ts';
-import type { Leaf, PlanTable } from './plan-table.ts';
+import type { PlanTable } from './plan-table.ts';
 import { type Forecast, predictForest } from './predict.ts';
 import { passWitness, refinementWitness } from './step-witness.ts';
 import { trafficOf } from './traffic.ts';
@@ -60,7 +60,7 @@ export interface DocumentContext {
   readonly before: readonly Measured[];
 }
 
-export interface DesignStep extends Pick<TraceStep, 'rule' | 'at' | 'summary'> {
+export interface DesignStep extends Pick<TraceStep, 'rule' | 'at' | 'summary' | 'batchSize'> {
   /** The design after the step, and its expansion. */
   readonly design: Design;
   readonly after: Program;
@@ -233,12 +233,14 @@ function deploymentOf({ program, forecast, by, leaves }: LoweredPlan): Deploymen
   const roles = describeRoles(program).map((role): PlanRole => {
     const { name, origin, ...facts } = role;
     const prediction = predicted.get(name);
+    const placed = leaves.get(name);
     return {
       name,
       origin,
       by: by.get(name) ?? 'original',
       ...facts,
       ...(prediction === undefined ? {} : { utilization: prediction.utilization }),
+      ...(placed && { messages: placed.leaf.messages * placed.leaf.shareOf(placed.processes) }),
     };
   });
   const traffic = trafficOf(program, leaves);
@@ -252,7 +254,7 @@ interface LoweredPlan {
   /** The name of each component's role, in placement order. */
   readonly roles: readonly string[];
   readonly by: ReadonlyMap<string, string>;
-  readonly leaves: ReadonlyMap<string, Leaf>;
+  readonly leaves: ReadonlyMap<string, PlacedLeaf>;
   /** The program before any refinement. */
   readonly base: Program;
 }
@@ -269,7 +271,7 @@ function lowerForest(forest: PlanForest): LoweredPlan {
   const by = new Map(roles.map((role, index) => [role, at(components, index).by]));
   const forecast = predictForest(forest);
   const inOrder = forest.trees.flatMap(leavesOfTree);
-  const leaves = new Map(roles.map((role, index) => [role, at(inOrder, index).leaf]));
+  const leaves = new Map(roles.map((role, index) => [role, at(inOrder, index)]));
   return { program, forecast, roles, by, leaves, base };
 }
 
@@ -278,7 +280,7 @@ function lowerBaseline(measured: Measured, { model, chosen }: PlanTable): Lowere
 }
 
 /** A step that changes the whole program. */
-interface Change extends Pick<TraceStep, 'rule' | 'at' | 'summary' | 'witness'> {
+interface Change extends Pick<TraceStep, 'rule' | 'at' | 'summary' | 'witness' | 'batchSize'> {
   readonly after: Program;
 }
 

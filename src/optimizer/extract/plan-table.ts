@@ -73,6 +73,8 @@ export interface Leaf {
   readonly load: ComponentLoad;
   /** Processor time per command, summed over the component's processes of the busiest member. */
   readonly picoseconds: number;
+  /** Messages sent and received per command, summed over the same processes. */
+  readonly messages: number;
   /** The machines that it takes to give every member one process of this leaf. */
   readonly machines: number;
   /** Returns the busiest process's share of the work, from 0 to 1. */
@@ -219,6 +221,7 @@ function unpartitionedLeaf(component: NodeId, context: Context): Leaf {
     partitioning: null,
     load,
     picoseconds: Math.round((timeOf(load.work, model.work) + load.functionTime) * 1e6),
+    messages: load.work.receive + load.work.send,
     machines: copiesOf(searched.base, role) * partitionsOf(searched.base, role),
     shareOf: () => 1,
     heaviest: 0,

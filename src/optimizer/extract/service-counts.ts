@@ -116,7 +116,8 @@ function scaled(role: RoleTable, { min, shareOf }: Count, value: number): RoleTa
       nodes: nodes.map((node) => {
         if (node.kind === 'cut') return node;
         const picoseconds = Math.round(node.picoseconds * share);
-        return { ...node, picoseconds, machines: (node.machines / min) * value };
+        const messages = node.messages * share;
+        return { ...node, picoseconds, messages, machines: (node.machines / min) * value };
       }),
     }));
     known.set(value, { ...role, classes });

@@ -15,9 +15,9 @@ import { InputLog } from '../../engine/sim/input-log.ts';
 import { defaultClients } from '../../engine/sim/simulate.ts';
 import type { Clause } from '../../language/ir/clause.ts';
 import { printClause } from '../../language/ir/print/clause.ts';
-import type { Program } from '../../language/ir/program.ts';
 import { sourceClause } from '../../language/plan/source-clause.ts';
 import type { Checked } from '../../language/syntax/load.ts';
+import { isWritten } from '../../language/syntax/written.ts';
 import { placeOfSpan } from './clause-places.ts';
 import type { Texts } from './load.ts';
 import type { SimulateOptions } from './simulate.ts';
@@ -75,21 +75,6 @@ function sourceOf({ running, original }: Texts, id: string): ClauseSource {
   const place = isSame ? placeOf(original, source) : placeOf(running, clause);
   return { place, text, ...(source !== null && !isWritten(original, source) && { isAdded: true }) };
 }
-
-function isWritten(checked: Checked, { id }: Clause): boolean {
-  return ownSpans(checked).has(checked.spans.clause(id));
-}
-
-/** Returns the spans of the clauses in the roles and logs of the user's own text. */
-const ownSpans = memoized((checked: Checked) => {
-  const { written, writtenSpans, library, declaredLogs } = checked;
-  const idsIn = ({ roles }: Program) => roles.flatMap(({ clauses }) => clauses.map(({ id }) => id));
-  const logs = declaredLogs.flatMap((name) => library.logs.get(name) ?? []);
-  return new Set([
-    ...idsIn(written).map(writtenSpans.clause),
-    ...logs.flatMap(({ program, spanOf }) => idsIn(program).map(spanOf)),
-  ]);
-});
 
 function placeOf({ source, spans }: Checked, { id }: Clause): string {
   const span = spans.clause(id);

@@ -7,7 +7,7 @@ import type { BlockedRewrite } from '../../../src/language/plan/document.ts';
 import type { PlanProofs } from '../../../src/tools/api/plan-proofs.ts';
 import { optimizeReport } from '../../../src/tools/cli/report/optimize-report.ts';
 import { planReport } from '../../../src/tools/cli/report/prove-report.ts';
-import { stepReport, traceReport } from '../../../src/tools/cli/report/trace-report.ts';
+import { traceReport } from '../../../src/tools/cli/report/trace-report.ts';
 import { verifyReport } from '../../../src/tools/cli/report/verify-report.ts';
 import { whyNotReport } from '../../../src/tools/cli/report/why-not-report.ts';
 import { styleOf } from '../../../src/tools/cli/terminal/terminal.ts';
@@ -246,7 +246,7 @@ test('the trace is a table of the steps, without their diffs', () => {
 
   Proof        1 of 1 rewrite certified for runs of any length; Z3 proved 1 obligation
   Rejected     0 refuted, 0 unknown, 0 not applicable (--declined lists them)
-  Next         --step N shows one step, with its diff and its proof
+  Next         --step N shows what one step changes, costs and proves
 `);
 });
 
@@ -256,23 +256,6 @@ test.each([12, 13, 30])('a trace of %i steps with long summaries fits on one scr
   const text = traceReport({ ...samplePlan, trace }, stream(100));
   expectOneScreen(text, /^sample: /);
   expect(text).toMatch(new RegExp(`^  ${length} +decouple/functional`, 'm'));
-});
-
-test('a step is shown with its diff', () => {
-  const text = stepReport({ document: samplePlan, original: 'role server {\n}\n' }, 0, stream(110));
-  expect(
-    text.replace(/ +$/gm, ''),
-  ).toContain(`step 1  decouple/functional  on server   1.00 k/s -> 2.50 k/s (+150%)
-  moves the sending of \`c\`
-  --- original
-  +++ after step 1
-  @@ -1,2 +1,5 @@
-   role server {
-   }
-  +
-  +role worker of server {
-  +}
-`);
 });
 
 test('--why-not names the obstacles of a role although no rule matched', () => {

@@ -1,10 +1,10 @@
 /** `optimize trace PROGRAM|PLAN`: shows the rewrites that led to a plan, and the rejected ones. */
 
 import { jsonText } from '../../../base/json-document.ts';
-import { printProgram } from '../../../language/ir/print/program.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
 import { codecMessages } from '../../../language/plan/messages.ts';
 import { findEdit } from '../../../proof/certify/chain.ts';
+import type { LoadedPlan } from '../../api/load.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { inputError, reportFailure } from '../failure.ts';
@@ -14,19 +14,15 @@ import { ruleNames } from '../options/optimizer.ts';
 import type { PlanFlags } from '../options/planning.ts';
 import { unknownName } from '../options/values.ts';
 import { withClauseLocations } from '../report/clause-locations.ts';
-import { textOf } from '../report/common.ts';
-import {
-  rejectedLines,
-  stepReport,
-  type TraceView,
-  traceReport,
-  whyReport,
-} from '../report/trace-report.ts';
+import { reportStream, textOf } from '../report/common.ts';
+import { stepReport } from '../report/step-report.ts';
+import { rejectedLines, traceReport, whyReport } from '../report/trace-report.ts';
 import { type WhyNot, whyNotParts, whyNotReport } from '../report/why-not-report.ts';
 
 export interface TraceFlags extends PlanFlags {
   readonly declined: boolean;
   readonly step?: string;
+  readonly full?: boolean;
   readonly why?: string;
   readonly whyNot?: string;
   readonly json: boolean;
@@ -50,8 +46,7 @@ export async function traceCommand(
   if (errors !== null) return reportFailure(terminal, inputError(...errors), flags.json);
   if (flags.json) terminal.out.write(jsonText(traceDocument(document, flags)));
   else {
-    const original = printProgram({ ...plan.original, lemmas: [] });
-    const view = { document: withClauseLocations(document), original };
+    const view = { ...plan, document: withClauseLocations(document) };
     terminal.out.write(traceText(view, flags, context));
   }
   if (edit === null) return interrupted ?? EXIT.yes;
@@ -75,13 +70,18 @@ function withoutCertificate(document: PlanDocument): PlanDocument {
   };
 }
 
-function traceText(view: TraceView, flags: TraceFlags, { terminal }: Context): string {
+function traceText(view: LoadedPlan, flags: TraceFlags, { terminal }: Context): string {
   const { document } = view;
   const { out } = terminal;
-  if (flags.step !== undefined) return stepReport(view, Number(flags.step) - 1, out);
+  const { full = false } = flags;
+  const stepText = (index: number): string => stepReport(view, index, reportStream(out), { full });
+  if (flags.step !== undefined) return stepText(Number(flags.step) - 1);
   if (flags.why !== undefined) return whyReport(document, flags.why, out);
   if (flags.whyNot !== undefined) return whyNotReport(document, parseWhyNot(flags.whyNot), out);
-  if (!flags.declined) return traceReport(document, out);
+  if (!flags.declined) {
+    const steps = full ? document.trace.map((_, index) => stepText(index)) : [];
+    return [traceReport(document, out), ...steps].join('\n');
+  }
   const lines = rejectedLines(document, document.declined, out);
   return textOf(lines.length === 0 ? ['no rewrite was rejected'] : lines);
 }

@@ -1,9 +1,5 @@
-/**
- * The text reports of `trace`: the steps of a plan with their diffs, proof obligations and
- * predicted effects, and the rejected rewrites.
- */
+/** The text reports of `trace`: the list of steps, the history of a role, and rejected rewrites. */
 
-import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { counted } from '../../../base/counted.ts';
 import { percent, rate } from '../../../base/figures.ts';
 import type { RejectedRewrite } from '../../../base/search-record.ts';
@@ -15,12 +11,6 @@ import type { Stream, Style } from '../terminal/terminal.ts';
 import { certificateLines, unsafeLines } from './certificate.ts';
 import { field, textOf } from './common.ts';
 import { originText, stepsOf } from './plan-diff.ts';
-
-export interface TraceView {
-  readonly document: PlanDocument;
-  /** The pretty-printed original program, against which the first step is diffed. */
-  readonly original: string;
-}
 
 /** With more steps than this, their summaries would not fit on one screen. */
 const summarizedStepsMax = 12;
@@ -44,7 +34,7 @@ export function traceReport(document: PlanDocument, stream: Stream): string {
     ...unsafeLines(document, stream),
     ...certificateLines(document, columns, { verbose: true }),
     ...field('Rejected', [rejectedCount(document)], columns),
-    ...field('Next', ['--step N shows one step, with its diff and its proof'], columns),
+    ...field('Next', ['--step N shows what one step changes, costs and proves'], columns),
   ]);
 }
 
@@ -67,27 +57,6 @@ function stepTable(trace: readonly TraceStep[], columns: number, style: Style): 
     return [lines[index] ?? '', ...indented([style.faint(shortened)], margin)];
   });
   return [head, ...summarized];
-}
-
-/** Formats one step with all its obligations. `at` is 0-based. */
-export function stepReport(view: TraceView, at: number, stream: Stream): string {
-  const step = view.document.trace[at];
-  if (step === undefined) return '';
-  const lines = [
-    stream.style.strong(`step ${at + 1}  ${step.rule}  on ${step.at}   ${throughput(step)}`),
-    ...indented(wrap(step.summary, stream.columns - 2)),
-    ...diffLines(view, at, stream.style),
-    '',
-    ...labelled(
-      '  cost',
-      `${throughput(step)} · ${machinesText(step)} (predicted)`,
-      stream.columns,
-    ),
-    ...proofTexts(step).flatMap((text, index) =>
-      labelled(index === 0 ? '  proof' : '', text, stream.columns),
-    ),
-  ];
-  return textOf(lines);
 }
 
 /**
@@ -148,42 +117,10 @@ function machinesText({ before, after }: TraceStep): string {
   return `machines ${before.machines} -> ${after.machines}`;
 }
 
-function throughput({ before, after }: TraceStep): string {
+/** Formats the predicted throughput before and after a step. */
+export function throughput({ before, after }: TraceStep): string {
   if (before.throughput === after.throughput) return `${rate(after.throughput)} (=)`;
   return `${rate(before.throughput)} -> ${rate(after.throughput)} (${percent(before.throughput, after.throughput)})`;
-}
-
-/** States a step's status, what remains open, and each query with the name of its script. */
-function proofTexts({ status, open, obligations }: TraceStep): readonly string[] {
-  return [
-    status,
-    ...open.map((text) => `not proved: ${text}`),
-    ...obligations.map(
-      ({ lemma, claim, verdict, solver, id }) =>
-        `${lemma}: ${claim} (${verdict}, ${solver}) [${id.replace('sha256:', '').slice(0, 12)}.smt2]`,
-    ),
-  ];
-}
-
-/** Formats a unified diff of the program before and after a step. */
-function diffLines({ document, original }: TraceView, at: number, style: Style): readonly string[] {
-  const { trace } = document;
-  const before = at === 0 ? original : (trace[at - 1]?.ir ?? '');
-  const after = trace[at]?.ir ?? '';
-  const name = (step: number): string => (step === 0 ? 'original' : `after step ${step}`);
-  const patch = structuredPatch(name(at), name(at + 1), before, after, undefined, undefined, {
-    context: 2,
-  });
-  if (patch.hunks.length === 0) return ['  the program is unchanged'];
-  const paint = (line: string): string => {
-    if (line.startsWith('+')) return style.added(line);
-    if (line.startsWith('-')) return style.removed(line);
-    return line.startsWith('@@') ? style.faint(line) : line;
-  };
-  return formatPatch(patch, FILE_HEADERS_ONLY)
-    .trimEnd()
-    .split('\n')
-    .map((line) => `  ${paint(line)}`.trimEnd());
 }
 
 function rejectedCount({ declined }: PlanDocument): string {

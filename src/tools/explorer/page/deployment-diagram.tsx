@@ -5,6 +5,7 @@ import { counted } from '../../../base/counted.ts';
 import { microseconds, rate } from '../../../base/figures.ts';
 import { reachable } from '../../../base/graph.ts';
 import { changeMarks } from '../../../language/plan/changes.ts';
+import { timeOf } from '../../../language/plan/describe.ts';
 import type { DeploymentSummary, RoleTraffic } from '../../../language/plan/document.ts';
 import { Graph, type GraphEdge, type GraphNode } from './graph.tsx';
 import { textWidth } from './text.tsx';
@@ -21,13 +22,6 @@ interface DiagramProps {
   readonly showsIdleChannels?: boolean;
   readonly selected?: string | undefined;
   readonly onSelect?: (role: string) => void;
-}
-
-/** Returns the CPU time per command of a role's busiest process, or the bottleneck's, in µs. */
-export function timeOf({ predicted }: DeploymentSummary, role?: Role): number {
-  if (predicted.throughput === 0) return 0;
-  const utilization = role === undefined ? 1 : (role.utilization ?? 0);
-  return (1e6 * utilization) / predicted.throughput;
 }
 
 function sizeText(role: Role): string {

@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { counted } from '../../../base/counted.ts';
 import { microseconds } from '../../../base/figures.ts';
 import { roleChanges } from '../../../language/plan/changes.ts';
-import { summarize } from '../../../language/plan/describe.ts';
+import { summarize, timeOf } from '../../../language/plan/describe.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
 import {
   failureText,
@@ -13,7 +13,7 @@ import {
   whyUnchanged,
 } from '../../../language/plan/wording.ts';
 import { Toggle } from './controls.tsx';
-import { DeploymentDiagram, DiagramLegend, marksAgainst, timeOf } from './deployment-diagram.tsx';
+import { DeploymentDiagram, DiagramLegend, marksAgainst } from './deployment-diagram.tsx';
 import { originalOf, programOf } from './programs.ts';
 import { RolePanel } from './role-panel.tsx';
 import { select, type ViewProps } from './route.ts';

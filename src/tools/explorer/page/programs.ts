@@ -9,6 +9,7 @@ import { roleNamed } from '../../../language/ir/schema.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
 import { sourceClause } from '../../../language/plan/source-clause.ts';
 import { type Checked, loadProgram } from '../../../language/syntax/load.ts';
+import { isWritten } from '../../../language/syntax/written.ts';
 
 function load(name: string, text: string, set: Readonly<Record<string, number>> = {}): Checked {
   const loaded = loadProgram({ name: `${name}.ir`, text }, { set });
@@ -28,6 +29,8 @@ export interface Origin {
   readonly span: Span;
   /** The file and the line. */
   readonly place: string;
+  /** False if the clause is from a template or an imported log. */
+  readonly isWritten: boolean;
 }
 
 /** Finds the source of a clause of a role of `program`. Returns null for a generated clause. */
@@ -37,11 +40,11 @@ export function originOf(
   role: string,
   clause: Clause,
 ): Origin | null {
-  const { program: original, spans } = originalOf(plan);
+  const original = originalOf(plan);
   const declared = roleNamed(program, role);
-  const source = declared && sourceClause(original, declared, clause);
-  const span = source ? spans.clause(source.id) : undefined;
-  return span === undefined ? null : { span, place: placeOf(plan, span) };
+  const source = declared && sourceClause(original.program, declared, clause);
+  const span = source && original.spans.clause(source.id);
+  return span ? { span, place: placeOf(plan, span), isWritten: isWritten(original, source) } : null;
 }
 
 /** Returns `file:line` for a span of the original's text. */

@@ -35,10 +35,10 @@ export function RolePanel(props: { plan: PlanDocument; program: Program; name: s
     [role],
   );
   const isLarge = (all?.length ?? 0) > clausesAtOnceMax;
-  const first = all?.find(({ origin }) => origin !== null) ?? all?.[0];
+  const first = all?.find(({ origin }) => origin?.isWritten) ?? all?.[0];
   const [focused, setFocused] = useState(isLarge ? (first?.clause.head.relation ?? null) : null);
   if (role === undefined || all === undefined) return <Notice text="There is no such role." />;
-  const written = all.filter(({ origin }) => origin !== null);
+  const written = all.filter(({ origin }) => origin?.isWritten);
   const generated = all.length - written.length;
   const shown = showsGenerated || written.length === 0 ? all : written;
   const mentions = (clause: Clause): readonly string[] => [

@@ -6,9 +6,10 @@ import { at } from '../../../base/assert.ts';
 import { counted } from '../../../base/counted.ts';
 import { compareStrings } from '../../../base/order.ts';
 import { printClause } from '../../../language/ir/print/clause.ts';
+import { printExpression } from '../../../language/ir/print/expression.ts';
 import { printProgram } from '../../../language/ir/print/program.ts';
 import type { Program } from '../../../language/ir/program.ts';
-import { roleNamed } from '../../../language/ir/schema.ts';
+import { channelNamed, roleNamed } from '../../../language/ir/schema.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
 import { TableHead, Toggle } from './controls.tsx';
 import { originalOf, originOf, programOf } from './programs.ts';
@@ -83,7 +84,7 @@ function sectionsOf(plan: PlanDocument, index: number): readonly Section[] {
     const now = after.get(name) ?? [];
     // What replaces a clause of the source stays visible, or the clause would seem to be deleted.
     const keysNow = new Set(now.map(({ key }) => key));
-    const gone = lines.filter(({ key }) => key !== undefined && !keysNow.has(key));
+    const gone = lines.filter(({ key, isGenerated }) => !isGenerated && !keysNow.has(key));
     const unfolded = now.map((line) =>
       gone.some(({ head }) => head === line.head) ? { ...line, isGenerated: false } : line,
     );
@@ -92,11 +93,18 @@ function sectionsOf(plan: PlanDocument, index: number): readonly Section[] {
   return [...moves, ...changes, channelSection(original, programBefore, programOf(step))];
 }
 
+/** A channel is folded unless its ends or its route change. Templates decide the types of a log. */
 function channelSection(original: Program, before: Program, after: Program): Section {
-  const originalChannels = new Set(original.channels.map(({ name }) => name));
+  const wiringIn = (program: Program, name: string): string => {
+    const { from, to, route = [] } = channelNamed(program, name) ?? {};
+    return [from, to, ...route.map(printExpression)].join();
+  };
+  const isShown = (name: string): boolean =>
+    [original, after].every((program) => channelNamed(program, name)) &&
+    wiringIn(before, name) !== wiringIn(after, name);
   const linesOf = (program: Program): readonly Line[] =>
     declarations(program, /^channel (\w+).*/gm).map(([text, key = '']) => {
-      return { text, key, isGenerated: !originalChannels.has(key) };
+      return { text, key, isGenerated: !isShown(key) };
     });
   return { titles: ['Channels, before', 'after'], before: linesOf(before), after: linesOf(after) };
 }
@@ -111,7 +119,7 @@ function roleLines(plan: PlanDocument, program: Program): Map<string, readonly L
       // One statement of the source can become several clauses, with different heads.
       const key = origin === null ? undefined : `${origin.span.start} ${head}`;
       const start = origin?.span.start ?? Number.MAX_VALUE;
-      return { text: printClause(clause), key, isGenerated: origin === null, start, head };
+      return { text: printClause(clause), key, isGenerated: !origin?.isWritten, start, head };
     });
     clauses.sort((a, b) => a.start - b.start || compareStrings(a.key ?? '', b.key ?? ''));
     linesByRole.set(name, [{ text: header.trimEnd(), key: name }, ...clauses]);

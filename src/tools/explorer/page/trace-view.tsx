@@ -3,13 +3,15 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { counted } from '../../../base/counted.ts';
 import { percent, rate } from '../../../base/figures.ts';
+import { timeOf } from '../../../language/plan/describe.ts';
 import type {
   DeploymentSummary,
   PlanDocument,
   TraceStep,
 } from '../../../language/plan/document.ts';
-import { asSentence } from '../../../language/plan/wording.ts';
-import { DeploymentDiagram, marksAgainst, timeOf } from './deployment-diagram.tsx';
+import { actionOf, batchText, costRows } from '../../../language/plan/step-summary.ts';
+import { TableHead } from './controls.tsx';
+import { DeploymentDiagram, marksAgainst } from './deployment-diagram.tsx';
 import { positionIn, select, useArrowKeys, type ViewProps } from './route.ts';
 import { StepDiff } from './step-diff.tsx';
 import { Notice, Prose } from './text.tsx';
@@ -33,7 +35,7 @@ function Timeline({ plan, argument, edit }: ViewProps) {
   const lead =
     step === undefined
       ? `The program as written is limited by \`${original.predicted.bottleneck}\`.`
-      : `${actionOf(plan, step, before)} ${effectOf(step, before)}`;
+      : `${actionOf(plan, number - 1)} ${effectOf(step, before)}`;
   useArrowKeys((by) => points[number + by] && select('trace', number + by));
   const timeline = useRef<HTMLOListElement>(null);
   useEffect(() => {
@@ -68,6 +70,7 @@ function Timeline({ plan, argument, edit }: ViewProps) {
         )}
         {step !== undefined && (
           <div class="column">
+            <Costs plan={plan} index={number - 1} />
             <Certificate plan={plan} step={step} isEdited={edit !== null} />
             <StepDiff plan={plan} index={number - 1} />
           </div>
@@ -77,40 +80,6 @@ function Timeline({ plan, argument, edit }: ViewProps) {
   );
 }
 
-/** Says in one sentence what a step does to the deployment. */
-function actionOf(plan: PlanDocument, step: TraceStep, before?: DeploymentSummary): string {
-  const { at, summary, deployment } = step;
-  const known = new Map(before?.roles.map(({ name, instances }) => [name, instances]));
-  const role = deployment?.roles.find(({ name, instances }) => known.get(name) !== instances);
-  // A batcher is its own origin: it is added, and takes no clauses from another role.
-  const isAdded = role !== undefined && role.origin === role.name && !known.has(role.name);
-  if (role === undefined || before === undefined || isAdded) {
-    const subject = summary.includes(`\`${at}\``) ? 'This step' : `\`${at}\` now`;
-    const startsWithVerb = /^[a-z]+s /.test(summary);
-    return startsWithVerb ? `${subject} ${summary}.` : asSentence(summary);
-  }
-  const { name, instances, of, partitionKey } = role;
-  const processes = `${instances} processes${of > 1 ? ' per member' : ''}`;
-  const division = `by \`${partitionKey.join(', ')}\` among ${processes}`;
-  if (known.has(name)) return `This step divides \`${name}\` ${division}.`;
-  const sent = originalChannelsSent(plan, step, name).map((channel) => `\`${channel}\``);
-  const work = sent.length === 0 ? 'a part' : `the work behind ${sent.slice(0, 3).join(' and ')}`;
-  const divided = instances === 1 ? '' : `, which is divided ${division}`;
-  return `This step moves ${work} from \`${at}\` to the new role \`${name}\`${divided}.`;
-}
-
-/** Returns the channels of the original on which a role sends messages after a step. */
-function originalChannelsSent(plan: PlanDocument, step: TraceStep, role: string): string[] {
-  const original = new Set(plan.original.traffic?.flatMap(({ messages }) => Object.keys(messages)));
-  const sent: string[] = [];
-  for (const { from, messages } of step.deployment?.traffic ?? []) {
-    for (const [channel, count] of Object.entries(messages)) {
-      if (from === role && original.has(channel) && count > 0) sent.push(channel);
-    }
-  }
-  return sent;
-}
-
 function effectOf({ before, after, deployment }: TraceStep, earlier?: DeploymentSummary): string {
   const change = percent(before.throughput, after.throughput);
   if (change === '=') return 'The predicted throughput stays the same for now.';
@@ -118,6 +87,28 @@ function effectOf({ before, after, deployment }: TraceStep, earlier?: Deployment
   const hasMoved = bottleneck !== undefined && bottleneck !== earlier?.predicted.bottleneck;
   const moved = hasMoved ? `, and the bottleneck moves to \`${bottleneck}\`` : '';
   return `The predicted throughput changes by ${change}${moved}.`;
+}
+
+function Costs({ plan, index }: { plan: PlanDocument; index: number }) {
+  return (
+    <section class="panel" aria-label="Predicted costs">
+      <table class="diff costs">
+        <TableHead titles={['Predicted, for the busiest process', 'before', 'after']} />
+        <tbody>
+          {costRows(plan, index).map((row) => (
+            <tr>
+              {row.map((text) => (
+                <td>{text}</td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      <p>
+        <b>Batch size:</b> <Prose text={batchText(plan, index)} />
+      </p>
+    </section>
+  );
 }
 
 function Certificate(props: { plan: PlanDocument; step: TraceStep; isEdited: boolean }) {

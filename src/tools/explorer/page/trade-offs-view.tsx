@@ -3,11 +3,12 @@
 import * as Plot from '@observablehq/plot';
 import { counted } from '../../../base/counted.ts';
 import { dollars, milliseconds, rate, ratio } from '../../../base/figures.ts';
+import { timeOf } from '../../../language/plan/describe.ts';
 import type { FrontierPoint, PlanDocument } from '../../../language/plan/document.ts';
 import { isPassedOver, isWithinLimit } from '../../../language/plan/wording.ts';
 import { Chart } from './chart.tsx';
 import { TableHead } from './controls.tsx';
-import { DeploymentDiagram, marksAgainst, timeOf } from './deployment-diagram.tsx';
+import { DeploymentDiagram, marksAgainst } from './deployment-diagram.tsx';
 import { positionIn, select, type ViewProps } from './route.ts';
 import { Notice, Prose } from './text.tsx';
 

@@ -70,6 +70,7 @@ export function leafOf({ time, machines, keys, name }: LeafShape): Leaf {
     load,
     shareOf: keys === null ? () => 1 : busiestShare(load, policy),
     picoseconds: time * 1e6,
+    messages: 0,
     machines,
     heaviest: 0,
     keyColumns: keys === null ? 0 : 1,

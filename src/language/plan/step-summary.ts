@@ -1,0 +1,99 @@
+/**
+ * Describes one step of a plan in the terms of the user's program, for `trace --step` and the
+ * explorer. Steps are indexed from 0.
+ */
+
+import { defined } from '../../base/assert.ts';
+import { counted } from '../../base/counted.ts';
+import { microseconds } from '../../base/figures.ts';
+import { timeOf } from './describe.ts';
+import type { DeploymentSummary, PlanDocument, TraceStep } from './document.ts';
+import { asSentence } from './wording.ts';
+
+interface Sides {
+  readonly step: TraceStep;
+  /** The deployments are absent in plans of earlier versions. */
+  readonly before: DeploymentSummary | undefined;
+  readonly after: DeploymentSummary | undefined;
+}
+
+/** Returns a step, with the deployments before and after it. */
+export function sidesOf({ trace, original }: PlanDocument, index: number): Sides {
+  const step = defined(trace[index], 'the plan has the step');
+  const before = index === 0 ? original : trace[index - 1]?.deployment;
+  return { step, before, after: step.deployment };
+}
+
+/** Says in one sentence what a step does to the deployment. */
+export function actionOf(plan: PlanDocument, index: number): string {
+  const { step, before, after } = sidesOf(plan, index);
+  const { at, summary } = step;
+  const known = new Map(before?.roles.map(({ name, instances }) => [name, instances]));
+  const role = after?.roles.find(({ name, instances }) => known.get(name) !== instances);
+  // A batcher is its own origin: it is added, and takes no clauses from another role.
+  const isAdded = role !== undefined && role.origin === role.name && !known.has(role.name);
+  if (role === undefined || before === undefined || isAdded) {
+    const subject = summary.includes(`\`${at}\``) ? 'This step' : `\`${at}\` now`;
+    const startsWithVerb = /^[a-z]+s /.test(summary);
+    return startsWithVerb ? `${subject} ${summary}.` : asSentence(summary);
+  }
+  const { name, instances, of, partitionKey } = role;
+  const processes = `${instances} processes${of > 1 ? ' per member' : ''}`;
+  const division = `by \`${partitionKey.join(', ')}\` among ${processes}`;
+  if (known.has(name)) return `This step divides \`${name}\` ${division}.`;
+  const sent = originalChannelsSent(plan, step, name).map((channel) => `\`${channel}\``);
+  const work = sent.length === 0 ? 'a part' : `the work behind ${sent.slice(0, 3).join(' and ')}`;
+  const divided = instances === 1 ? '' : `, which is divided ${division}`;
+  return `This step moves ${work} from \`${at}\` to the new role \`${name}\`${divided}.`;
+}
+
+/** Returns the channels of the original on which a role sends messages after a step. */
+function originalChannelsSent(plan: PlanDocument, step: TraceStep, role: string): string[] {
+  const original = new Set(plan.original.traffic?.flatMap(({ messages }) => Object.keys(messages)));
+  const sent: string[] = [];
+  for (const { from, messages } of step.deployment?.traffic ?? []) {
+    for (const [channel, count] of Object.entries(messages)) {
+      if (from === role && original.has(channel) && count > 0) sent.push(channel);
+    }
+  }
+  return sent;
+}
+
+/**
+ * Returns rows of a label, a value before the step and a value after it. They cover the old
+ * bottleneck, the new one and the rewritten role, each at its busiest process.
+ */
+export function costRows(plan: PlanDocument, index: number): readonly (readonly string[])[] {
+  const { step, before, after } = sidesOf(plan, index);
+  const machines = ['machines', `${step.before.machines}`, `${step.after.machines}`];
+  if (before === undefined || after === undefined) return [machines];
+  const bottlenecks = [before.predicted.bottleneck, after.predicted.bottleneck];
+  const costs = [...new Set([...bottlenecks, step.at])].flatMap((name) => {
+    const [old, now] = [costsOf(before, name), costsOf(after, name)];
+    return [
+      [`${name}: CPU time per command`, old.time, now.time],
+      [`${name}: messages per command`, old.messages, now.messages],
+    ];
+  });
+  return [['bottleneck', ...bottlenecks], ...costs, machines];
+}
+
+function costsOf(deployment: DeploymentSummary, name: string) {
+  const role = deployment.roles.find((each) => each.name === name);
+  const time = role === undefined ? '-' : microseconds(timeOf(deployment, role));
+  return { time, messages: role?.messages?.toFixed(2) ?? '-' };
+}
+
+/** States the batch sizes that the prediction after a step assumes. */
+export function batchText({ trace, design = {} }: PlanDocument, index: number): string {
+  const sizes = new Map<string, number>();
+  for (const { at, batchSize } of trace.slice(0, index + 1)) {
+    if (batchSize !== undefined) sizes.set(at, batchSize);
+  }
+  if (sizes.size === 0) {
+    const isBatched = Object.values(design).some((each) => each.isBatched);
+    return isBatched ? 'not recorded in this plan' : '1 command, because no log orders batches';
+  }
+  const assumed = [...sizes].map(([role, size]) => `${counted(size, 'command')} at \`${role}\``);
+  return `${assumed.join(' and ')}, assumed from a simulated peak load. A light load gives smaller batches, and less gain.`;
+}

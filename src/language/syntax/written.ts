@@ -1,0 +1,22 @@
+/** Tells what the user wrote from what templates and imported logs have added to a program. */
+
+import { memoized } from '../../base/memoized.ts';
+import type { Clause } from '../ir/clause.ts';
+import type { Program } from '../ir/program.ts';
+import type { Checked } from './load.ts';
+
+/** Checks whether a clause of `checked.program` is in a role or log of the user's own text. */
+export function isWritten(checked: Checked, { id }: Clause): boolean {
+  return ownSpans(checked).has(checked.spans.clause(id));
+}
+
+/** Returns the spans of the clauses in the roles and logs of the user's own text. */
+const ownSpans = memoized((checked: Checked) => {
+  const { written, writtenSpans, library, declaredLogs } = checked;
+  const idsIn = ({ roles }: Program) => roles.flatMap(({ clauses }) => clauses.map(({ id }) => id));
+  const logs = declaredLogs.flatMap((name) => library.logs.get(name) ?? []);
+  return new Set([
+    ...idsIn(written).map(writtenSpans.clause),
+    ...logs.flatMap(({ program, spanOf }) => idsIn(program).map(spanOf)),
+  ]);
+});

@@ -1,0 +1,127 @@
+/** Says what one step moves where. It names the user's clauses, and only counts generated ones. */
+
+import { groupBy } from '../../../base/collections.ts';
+import { counted } from '../../../base/counted.ts';
+import type { Clause } from '../../../language/ir/clause.ts';
+import { printClause } from '../../../language/ir/print/clause.ts';
+import type { Program } from '../../../language/ir/program.ts';
+import { channelNamed } from '../../../language/ir/schema.ts';
+import type { PlanDocument } from '../../../language/plan/document.ts';
+import { processesOf } from '../../../language/plan/machines.ts';
+import { sourceClause } from '../../../language/plan/source-clause.ts';
+import { sidesOf } from '../../../language/plan/step-summary.ts';
+import { type Checked, loadProgram } from '../../../language/syntax/load.ts';
+import { isWritten } from '../../../language/syntax/written.ts';
+import { placeOfSpan } from '../../api/clause-places.ts';
+import type { LoadedPlan } from '../../api/load.ts';
+import { nameList } from './common.ts';
+
+/** Returns one sentence per change: first processes, then clauses, then channels. */
+export function changeTexts(
+  { document, texts }: LoadedPlan,
+  index: number,
+  { full }: { readonly full: boolean },
+): readonly string[] {
+  const source = { name: `${document.program.name}.ir`, text: document.program.text };
+  const original = { ...texts.original, source };
+  const before = index === 0 ? original.program : programAfter(document, index - 1);
+  const after = programAfter(document, index);
+  if (before === null || after === null) return ['unknown, because the text of a step is damaged'];
+  const compared = { original, before, after, namesMax: full ? Infinity : 4 };
+  return [...processTexts(document, index), ...clauseTexts(compared), ...channelTexts(compared)];
+}
+
+interface Compared {
+  readonly original: Checked;
+  readonly before: Program;
+  readonly after: Program;
+  readonly namesMax: number;
+}
+
+function programAfter(document: PlanDocument, index: number): Program | null {
+  const loaded = loadProgram({ name: 'step.ir', text: sidesOf(document, index).step.ir });
+  return loaded.kind === 'ok' ? loaded.value.program : null;
+}
+
+function processTexts(document: PlanDocument, index: number): readonly string[] {
+  const { before, after } = sidesOf(document, index);
+  const sizes = new Map(before?.roles.map((role) => [role.name, processesOf([role])]));
+  const roles = after?.roles ?? [];
+  const resized = roles.flatMap((role) => {
+    const [old, now] = [sizes.get(role.name), processesOf([role])];
+    const processes = counted(now, 'process', 'processes');
+    if (old === undefined) return `\`${role.name}\` is a new role with ${processes}`;
+    return old === now ? [] : `\`${role.name}\` goes from ${old} to ${processes}`;
+  });
+  const fused = [...sizes.keys()].filter((name) => roles.every((role) => role.name !== name));
+  return [...resized, ...fused.map((name) => `\`${name}\` no longer has processes of its own`)];
+}
+
+interface PlacedClause {
+  readonly role: string;
+  readonly text: string;
+  /** The user's clause that it stands for, or null if it is generated. */
+  readonly source: Clause | null;
+}
+
+function clausesOf(original: Checked, program: Program): readonly PlacedClause[] {
+  return program.roles.flatMap((role) =>
+    role.clauses.map((clause) => {
+      const found = sourceClause(original.program, role, clause);
+      const source = found !== null && isWritten(original, found) ? found : null;
+      return { role: role.name, text: printClause(clause), source };
+    }),
+  );
+}
+
+function clauseTexts({ original, before, after, namesMax }: Compared): readonly string[] {
+  const [old, now] = [clausesOf(original, before), clausesOf(original, after)];
+  const changed = old.flatMap((clause) => {
+    const fate = fateOf(clause, old, now);
+    return fate === null || clause.source === null ? [] : { fate, source: clause.source };
+  });
+  const own = [...groupBy(changed, ({ fate }) => fate)].map(([fate, clauses]) => {
+    const relations = groupBy(clauses, ({ source }) => source.head.relation);
+    const names = [...relations].map(([name, [first]]) => {
+      const span = first && original.spans.clause(first.source.id);
+      return span === undefined ? name : `${name} (${placeOfSpan(original.source, span)})`;
+    });
+    return `${fate}: ${nameList(names, namesMax)}`;
+  });
+  const known = new Set(old.map(({ text }) => text));
+  const generated = now.filter(({ text, source }) => source === null && !known.has(text)).length;
+  return [
+    ...(own.length === 0 ? ['your clauses stay as they are'] : own),
+    ...(generated === 0 ? [] : [`added or changed: ${counted(generated, 'generated clause')}`]),
+  ];
+}
+
+/** Says what becomes of one of the user's clauses. Returns null if nothing happens to it. */
+function fateOf(
+  { role, text, source }: PlacedClause,
+  old: readonly PlacedClause[],
+  now: readonly PlacedClause[],
+): string | null {
+  if (source === null) return null;
+  const isVersion = (each: PlacedClause): boolean => each.source === source || each.text === text;
+  const holders = new Set(old.filter(isVersion).map((each) => each.role));
+  const versions = now.filter(isVersion);
+  const staying = versions.filter((each) => each.role === role);
+  const target = versions.find((each) => !holders.has(each.role))?.role;
+  if (target !== undefined) {
+    return `${staying.length === 0 ? 'moved' : 'shared'} from \`${role}\` to \`${target}\``;
+  }
+  return staying.some((each) => each.text === text) ? null : `rewritten in \`${role}\``;
+}
+
+function channelTexts({ original, before, after, namesMax }: Compared): readonly string[] {
+  const redirected = original.program.channels.flatMap(({ name }) => {
+    const [old, now] = [channelNamed(before, name)?.to, channelNamed(after, name)?.to];
+    if (old === undefined || now === undefined || old === now) return [];
+    return { name, way: `sent to \`${now}\` instead of \`${old}\`` };
+  });
+  return [...groupBy(redirected, ({ way }) => way)].map(([way, channels]) => {
+    const names = channels.map(({ name }) => name);
+    return `${way}: ${nameList(names, namesMax)}`;
+  });
+}

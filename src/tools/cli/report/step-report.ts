@@ -1,0 +1,114 @@
+/** The report of `trace --step`: what one rewrite changes, what it costs, and what is proved. */
+
+import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
+import { counted } from '../../../base/counted.ts';
+import { printProgram } from '../../../language/ir/print/program.ts';
+import type { QueryRecord, TraceStep } from '../../../language/plan/document.ts';
+import { actionOf, batchText, costRows, sidesOf } from '../../../language/plan/step-summary.ts';
+import type { LoadedPlan } from '../../api/load.ts';
+import { fitTable, indented, wrap } from '../terminal/layout.ts';
+import type { Stream, Style } from '../terminal/terminal.ts';
+import { field, textOf } from './common.ts';
+import { changeTexts } from './step-changes.ts';
+import { throughput } from './trace-report.ts';
+
+/** The most lines of each list. With the other lines of the report, they fill one screen. */
+const linesMax = { changes: 10, proof: 7, assumptions: 4 };
+
+/** Formats the step at a 0-based index. A `full` report cuts no list, and ends with the diff. */
+export function stepReport(
+  plan: LoadedPlan,
+  index: number,
+  { columns, style }: Stream,
+  { full }: { readonly full: boolean },
+): string {
+  const { document } = plan;
+  const { step } = sidesOf(document, index);
+  const list = (label: string, texts: readonly string[], max: number): readonly string[] =>
+    full ? field(label, texts, columns) : shortField(label, texts, columns, max);
+  const title = `Step ${index + 1} of ${document.trace.length}, ${step.rule}`;
+  const costs = [
+    ['predicted, for the busiest process', 'before', 'after'],
+    ...costRows(document, index),
+  ];
+  const table = fitTable(costs, columns - 2, { align: ['left', 'right', 'right'], minColumns: 3 });
+  // The side conditions of an uncertified step may rest on any assumption of the plan.
+  const { assumptions = [] } = step.status === 'certified' ? step : document.certificate;
+  const ending = full
+    ? ['', ...diffLines(plan, index, style)]
+    : field('Next', ['--full adds the diff of the program and all obligations'], columns);
+  return textOf([
+    ...wrap(`${title}: predicted ${throughput(step)}, ${step.status}`, columns, 2).map(
+      style.strong,
+    ),
+    ...indented(wrap(actionOf(document, index), columns - 2)),
+    '',
+    ...list('Changes', changeTexts(plan, index, { full }), linesMax.changes),
+    '',
+    ...indented(table.lines),
+    '',
+    ...field('Batch size', [batchText(document, index)], columns),
+    ...list('Proof', proofTexts(step, full), linesMax.proof),
+    ...list('Assumes', assumptions, linesMax.assumptions),
+    ...ending,
+  ]);
+}
+
+/** Formats as many whole texts as fit into `max` lines, and counts the others. */
+function shortField(label: string, texts: readonly string[], columns: number, max: number) {
+  let lines = field(label, texts, columns);
+  for (let shown = texts.length - 1; lines.length > max && shown >= 0; shown--) {
+    lines = field(label, [...texts.slice(0, shown), `and ${texts.length - shown} more`], columns);
+  }
+  return lines;
+}
+
+/** States what remains open, and what Z3 proved. A `full` report names the script of each query. */
+function proofTexts({ open, obligations }: TraceStep, full: boolean): readonly string[] {
+  const proved = obligations.filter(({ verdict }) => verdict === 'proved');
+  const count = `Z3 proved ${proved.length} of ${counted(obligations.length, 'obligation')}`;
+  const claims = full ? obligations.map(queryText) : kindsFirst(proved).map(({ claim }) => claim);
+  return [
+    ...open.map((text) => `not proved: ${text}`),
+    claims.length === 0 ? count : `${count}:`,
+    ...claims.map((claim) => `- ${claim}`),
+  ];
+}
+
+/** Moves one query of each lemma to the front, so that a short list outlines the whole argument. */
+function kindsFirst(queries: readonly QueryRecord[]): readonly QueryRecord[] {
+  const firsts = queries.filter(
+    (each) => each === queries.find(({ lemma }) => lemma === each.lemma),
+  );
+  return [...new Set([...firsts, ...queries])];
+}
+
+function queryText({ lemma, claim, verdict, solver, id }: QueryRecord): string {
+  const script = `${id.replace('sha256:', '').slice(0, 12)}.smt2`;
+  return `${lemma}: ${claim} (${verdict}, ${solver}) [${script}]`;
+}
+
+/** Formats a unified diff of the program before and after a step. */
+function diffLines(
+  { document, original }: LoadedPlan,
+  at: number,
+  style: Style,
+): readonly string[] {
+  const { trace } = document;
+  const before = at === 0 ? printProgram({ ...original, lemmas: [] }) : (trace[at - 1]?.ir ?? '');
+  const after = trace[at]?.ir ?? '';
+  const name = (step: number): string => (step === 0 ? 'original' : `after step ${step}`);
+  const patch = structuredPatch(name(at), name(at + 1), before, after, undefined, undefined, {
+    context: 2,
+  });
+  if (patch.hunks.length === 0) return ['  the program is unchanged'];
+  const paint = (line: string): string => {
+    if (line.startsWith('+')) return style.added(line);
+    if (line.startsWith('-')) return style.removed(line);
+    return line.startsWith('@@') ? style.faint(line) : line;
+  };
+  return formatPatch(patch, FILE_HEADERS_ONLY)
+    .trimEnd()
+    .split('\n')
+    .map((line) => `  ${paint(line)}`.trimEnd());
+}
