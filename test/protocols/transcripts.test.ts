@@ -28,6 +28,9 @@ const routed = ['kvs', 'kvs-causal', 'kvs-lww', 'kvs-lww-hot'];
 /** These run in `npm test`, and the others in the soak tier. */
 const representative = ['voting', 'tickets', 'kvs-talk'];
 
+/** The transcripts of these also show each step. */
+const detailed = ['paxos', 'voting'];
+
 function flagsOf(protocol: string): readonly string[] {
   const usual = ['', '--model published --machines 20'];
   return routed.includes(protocol) ? [...usual, '--route-clients --machines 8'] : usual;
@@ -46,7 +49,13 @@ async function transcriptOf(protocol: string, flags: string): Promise<string> {
   expectOneScreen(report, new RegExp(`^${protocol}\\.ir: `));
   const trace = await outputOf('trace', 'plan.json');
   expectOneScreen(trace, /: (\d+ rewrites?|the plan equals the original)/);
-  const { ir, program } = JSON.parse(readFileSync('plan.json', 'utf8'));
+  const { ir, program, trace: steps } = JSON.parse(readFileSync('plan.json', 'utf8'));
+  const details: string[] = [];
+  for (let number = 1; number <= steps.length; number++) {
+    const step = await outputOf('trace', 'plan.json', '--step', `${number}`);
+    expectOneScreen(step, /^Step \d+ of \d+, .* certified/);
+    if (detailed.includes(protocol)) details.push(`$ optimize trace latest --step ${number}`, step);
+  }
   // The plans are at hand here, and a test of its own would search for each of them again.
   const original = programOf(program);
   expect(excessGrowth(original, programOf({ name: 'plan.ir', text: ir }), 600)).toEqual([]);
@@ -55,6 +64,7 @@ async function transcriptOf(protocol: string, flags: string): Promise<string> {
     report,
     '$ optimize trace latest',
     trace,
+    ...details,
     `# SHA-256 of the plan's text: ${sha256(ir)}\n`,
   ].join('\n');
 }

@@ -28,12 +28,20 @@ export function sidesOf({ trace, original }: PlanDocument, index: number): Sides
 export function actionOf(plan: PlanDocument, index: number): string {
   const { step, before, after } = sidesOf(plan, index);
   const { at, summary } = step;
+  const groupsIn = (side?: DeploymentSummary) =>
+    side?.roles.find(({ name }) => name === at)?.groups;
+  const groups = plan.plan.groups?.find(({ role }) => role === at);
+  if (groups !== undefined && groupsIn(before) !== groupsIn(after)) {
+    const key = groups.partitionKey.join(', ');
+    return `This step divides \`${at}\` by \`${key}\` among ${groups.count} groups, each with a log of its own.`;
+  }
   const known = new Map(before?.roles.map(({ name, instances }) => [name, instances]));
   const role = after?.roles.find(({ name, instances }) => known.get(name) !== instances);
   // A batcher is its own origin: it is added, and takes no clauses from another role.
   const isAdded = role !== undefined && role.origin === role.name && !known.has(role.name);
   if (role === undefined || before === undefined || isAdded) {
-    const subject = summary.includes(`\`${at}\``) ? 'This step' : `\`${at}\` now`;
+    const namesRole = [at, ...known.keys()].some((name) => summary.includes(`\`${name}\``));
+    const subject = namesRole ? 'This step' : `\`${at}\` now`;
     const startsWithVerb = /^[a-z]+s /.test(summary);
     return startsWithVerb ? `${subject} ${summary}.` : asSentence(summary);
   }

@@ -77,9 +77,10 @@ test('trace lists the steps, and shows the diff and the proofs of one on request
   for (const [at, step] of document.trace.entries())
     expect(out).toMatch(new RegExp(`^  ${at + 1} +${step.rule} +${step.at} `, 'm'));
   expect(out).not.toContain('@@');
-  const first = await run('trace', 'plan.json', '--step', '1');
+  const first = await run('trace', 'plan.json', '--step', '1', '--full');
   expect(first.out).toContain('--- original\n  +++ after step 1\n  @@');
-  expect(first.out).toMatch(/^ {2}proof +certified\n.*\(proved,\s+z3-solver/ms);
+  expect(first.out).toMatch(/^ {2}Proof +Z3 proved .*\(proved,\s+z3-solver/ms);
+  expect((await run('trace', 'plan.json', '--full')).out).toContain(first.out);
   const padded = await run('trace', 'plan.json', '--step', '01', '--json');
   expect(JSON.parse(padded.out).trace).toMatchObject([{ step: 1 }]);
   expect((await run('trace', 'plan.json', '--step', '99')).status).toBe(2);

@@ -209,6 +209,12 @@ describe('in Chromium', integration, () => {
     expect(await region('E-graph').innerText()).not.toMatch(/[{"]/);
     await show('Trace');
     await see(/^This step orders the commands of store in batches/);
+    await see(/^Batch size: \d+ commands at store/, region('Predicted costs'));
+    const changes = region('Changes');
+    await see('client -> batcher', changes);
+    expect(await changes.textContent()).not.toMatch(/:[-+~]/);
+    await changes.getByRole('checkbox').check();
+    await see('unpacked', changes);
     await region('After step 1').locator('text').getByText(/^done/).first().waitFor();
   });
 

@@ -27,7 +27,7 @@ export function changeTexts(
   const before = index === 0 ? original.program : programAfter(document, index - 1);
   const after = programAfter(document, index);
   if (before === null || after === null) return ['unknown, because the text of a step is damaged'];
-  const compared = { original, before, after, namesMax: full ? Infinity : 4 };
+  const compared = { original, before, after, namesMax: full ? Infinity : 6 };
   return [...processTexts(document, index), ...clauseTexts(compared), ...channelTexts(compared)];
 }
 
@@ -109,7 +109,7 @@ function fateOf(
   const staying = versions.filter((each) => each.role === role);
   const target = versions.find((each) => !holders.has(each.role))?.role;
   if (target !== undefined) {
-    return `${staying.length === 0 ? 'moved' : 'shared'} from \`${role}\` to \`${target}\``;
+    return `${staying.length === 0 ? 'moved' : 'partly moved'} from \`${role}\` to \`${target}\``;
   }
   return staying.some((each) => each.text === text) ? null : `rewritten in \`${role}\``;
 }

@@ -48,7 +48,7 @@ export function stepReport(
     ...indented(table.lines),
     '',
     ...field('Batch size', [batchText(document, index)], columns),
-    ...list('Proof', proofTexts(step, full), linesMax.proof),
+    ...list('Proof', proofTexts(step, document.trace[index - 1], full), linesMax.proof),
     ...list('Assumes', assumptions, linesMax.assumptions),
     ...ending,
   ]);
@@ -64,10 +64,14 @@ function shortField(label: string, texts: readonly string[], columns: number, ma
 }
 
 /** States what remains open, and what Z3 proved. A `full` report names the script of each query. */
-function proofTexts({ open, obligations }: TraceStep, full: boolean): readonly string[] {
+function proofTexts(
+  { open, obligations }: TraceStep,
+  previous: TraceStep | undefined,
+  full: boolean,
+): readonly string[] {
   const proved = obligations.filter(({ verdict }) => verdict === 'proved');
   const count = `Z3 proved ${proved.length} of ${counted(obligations.length, 'obligation')}`;
-  const claims = full ? obligations.map(queryText) : kindsFirst(proved).map(({ claim }) => claim);
+  const claims = full ? obligations.map(queryText) : outline(proved, previous?.obligations);
   return [
     ...open.map((text) => `not proved: ${text}`),
     claims.length === 0 ? count : `${count}:`,
@@ -75,12 +79,15 @@ function proofTexts({ open, obligations }: TraceStep, full: boolean): readonly s
   ];
 }
 
-/** Moves one query of each lemma to the front, so that a short list outlines the whole argument. */
-function kindsFirst(queries: readonly QueryRecord[]): readonly QueryRecord[] {
-  const firsts = queries.filter(
-    (each) => each === queries.find(({ lemma }) => lemma === each.lemma),
-  );
-  return [...new Set([...firsts, ...queries])];
+/**
+ * Orders claims so that the first few outline the argument: one of each lemma, then the others.
+ * Those that the step before has proved too come last, because they say least about this one.
+ */
+function outline(queries: readonly QueryRecord[], earlier: readonly QueryRecord[] = []): string[] {
+  const known = new Set(earlier.map(({ claim }) => claim));
+  const fresh = queries.filter(({ claim }) => !known.has(claim));
+  const firsts = fresh.filter((each) => each === fresh.find(({ lemma }) => lemma === each.lemma));
+  return [...new Set([...firsts, ...fresh, ...queries])].map(({ claim }) => claim);
 }
 
 function queryText({ lemma, claim, verdict, solver, id }: QueryRecord): string {
