@@ -33,7 +33,7 @@ const besideColumnsMin = 40;
 export function generalHelp({ showsAll, columns }: HelpView): string {
   const head = [
     { lines: ['Usage: optimize [options] <program>', '       optimize <command> [options]'] },
-    'Rewrites a distributed protocol into a faster or cheaper deployment, its plan.',
+    'Rewrites a distributed protocol into a plan: a faster or cheaper deployment.',
   ];
   const summaries = ({ title, commands }: Section): Block => ({
     title,

@@ -23,7 +23,7 @@ export const flags = {
   // Choosing a plan
   cost: { value: '<objective>', short: 'c', help: 'throughput, latency, machines or dollars' },
   machines: { value: '<n>', help: 'the most machines to use' },
-  target: { value: '<rate>', help: 'commands per second to provide for, such as 50k' },
+  target: { value: '<rate>', help: 'commands per second to reach, such as 50k' },
   latency: { value: '<ms>', help: 'the highest predicted latency of one command, without load' },
   cores: { value: '<n>', help: 'the most processes on one machine (default: 1)' },
   zones: { value: '<n>', help: 'spread the machines over n zones, and survive the loss of one' },
@@ -56,8 +56,8 @@ export const flags = {
   step: { value: '<n>', help: 'show one rewrite, with its effect and its proof' },
   full: { help: 'with --step: also print the diff of the program and every obligation' },
   declined: { help: 'list the rejected rewrites, with reasons' },
-  why: { value: '<subject>', help: 'explain why it exists' },
-  'why-not': { value: '<subject>', help: 'explain what prevents it' },
+  why: { value: '<subject>', help: 'explain the origin' },
+  'why-not': { value: '<subject>', help: 'explain the absence' },
   history: { help: 'print what the clients sent and received' },
   events: { help: 'print every message, up to the last 10,000' },
 
@@ -92,7 +92,7 @@ export const flags = {
 
   // Running processes
   engine: { value: '<name>', help: 'node (default), or dfir, which needs cargo' },
-  folder: { value: '<folder>', help: 'the folder with the data and logs' },
+  folder: { value: '<folder>', help: 'where a deployment keeps its data and logs' },
   for: { value: '<seconds>', help: 'stop after this time' },
   name: { value: '<node>', help: 'the node to run, such as acceptor:0' },
   durability: {
@@ -102,7 +102,7 @@ export const flags = {
   },
   batching: {
     value: '<kind>',
-    help: 'tick handles all waiting messages together, and none one at a time',
+    help: 'messages handled at once: tick (all that wait) or none (one)',
     default: 'tick',
   },
   'on-fault': {

@@ -22,7 +22,7 @@ export const mainCommands: readonly CommandSpec[] = [
     name: 'optimize',
     summary: 'find the best plan for a program (the default command)',
     description: `Rewrites a program into the plan with the best predicted cost, which by default
-      is the highest throughput. Other commands find the plan under the name latest.`,
+      is the highest throughput. Other commands find the plan under the name \`latest\`.`,
     arguments: { '<program>': 'a .ir file, a .ts class, or - for stdin' },
     everyday: [
       'cost',
@@ -57,8 +57,8 @@ export const mainCommands: readonly CommandSpec[] = [
       'step',
       'full',
       'declined',
-      { name: 'why', detail: '(a role of the plan)' },
-      { name: 'why-not', detail: '(a rewrite, named by ROLE, RULE or RULE@ROLE)' },
+      { name: 'why', detail: 'of a role of the plan' },
+      { name: 'why-not', detail: 'of a rewrite: ROLE, RULE or RULE@ROLE' },
     ],
     advanced: ['json'],
     groups: [loading, planning],
@@ -86,7 +86,7 @@ export const mainCommands: readonly CommandSpec[] = [
       'json',
     ],
     advanced: [
-      { name: 'folder', detail: 'of the run, and with its result' },
+      { name: 'folder', detail: '(also gets the result)' },
       'warmup',
       'cap',
       'batching',
@@ -178,17 +178,17 @@ export const mainCommands: readonly CommandSpec[] = [
       {
         name: 'faults',
         detail:
-          'from loss, duplicate, reorder, crash, restart, part-restart, partition and one-way, or all',
+          'in the run: loss, duplicate, reorder, crash, restart, part-restart, partition, one-way or all',
         default: 'none',
       },
       'seed',
       { name: 'commands', default: '100' },
       'clients',
       'history',
-      { name: 'why', detail: '(a fact)', isRepeatable: true },
+      { name: 'why', detail: 'of a fact', isRepeatable: true },
     ],
     advanced: [
-      { name: 'why-not', detail: '(a fact, as in `name@node(7, _)`)', isRepeatable: true },
+      { name: 'why-not', detail: 'of a fact, such as `name@node(7, _)`', isRepeatable: true },
       'events',
       'keys',
       'contract',

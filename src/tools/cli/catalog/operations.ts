@@ -4,7 +4,7 @@ import { EXIT } from '../exit-status.ts';
 import { type CommandSpec, type FlagGroup, loading, planning, planOrProgram } from './command.ts';
 import { runtimeFlags } from './main-job.ts';
 
-const localFolder = { name: 'folder', detail: 'of `run`' } as const;
+const localFolder = { name: 'folder', detail: '(as in `run`)' } as const;
 
 const access: FlagGroup = {
   title: 'Finding a deployment',
