@@ -22,14 +22,16 @@ export function codeBlocks(path: string): readonly CodeBlock[] {
 
 /** A command of a `console` block, with the output that the document shows for it. */
 export interface ShownCommand {
-  /** The words after `$ npx optimize`. */
+  readonly command: string;
+  /** The words after `$ npx optimize`, or none if the command starts otherwise. */
   readonly argv: readonly string[];
   readonly lines: readonly string[];
 }
 
-/** Splits a `console` block into its commands. Throws if one does not start with `npx optimize`. */
+/** Splits a `console` block into its commands. A backslash continues a command on the next line. */
 export function shownCommands(block: CodeBlock): readonly ShownCommand[] {
   return block.text
+    .replaceAll('\\\n', '')
     .split(/^\$ /m)
     .slice(1)
     .map((text) => {
@@ -37,8 +39,7 @@ export function shownCommands(block: CodeBlock): readonly ShownCommand[] {
       const [npx, optimize, ...argv] = (command.match(/'[^']*'|\S+/g) ?? []).map((word) =>
         word.replaceAll("'", ''),
       );
-      if (npx !== 'npx' || optimize !== 'optimize') throw new Error(`cannot run: ${command}`);
-      return { argv, lines };
+      return { command, argv: npx === 'npx' && optimize === 'optimize' ? argv : [], lines };
     });
 }
 

@@ -1,6 +1,6 @@
 /**
  * What the steps of a plan start from: its logs and the templates. No step proves anything about them.
- * The proof of a log takes minutes, so it is recorded (docs/guides/write-a-log.md#prove-it).
+ * The proof of a log takes minutes, so it is recorded (docs/guides/write-a-log.md#5-prove-it).
  */
 
 import { defined } from '../../base/assert.ts';

@@ -1,5 +1,5 @@
 /**
- * Makes a deployment follow its load (docs/guides/run-a-service.md#autoscaling).
+ * Makes a deployment follow its load (docs/reference/runtime.md#autoscaling).
  *
  * Nobody knows how long a load will last. A change is therefore made once it would already have paid
  * for itself, as in the ski rental problem (Karlin et al., "Competitive snoopy caching", 1988).

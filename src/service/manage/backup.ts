@@ -1,5 +1,5 @@
 /**
- * Online backups (docs/guides/run-a-service.md#backing-up).
+ * Online backups (docs/reference/runtime.md#backups).
  *
  * A backup is a text of lines. Each has a SHA-256 checksum, a space and a JSON value: first the header,
  * then pages of rows, and last `"end"`. A checksum covers its value and the previous checksum, so lines

@@ -1,4 +1,4 @@
-/** Converts the rows of one version of a program to those of another (docs/guides/run-a-service.md#upgrading). */
+/** Converts the rows of one version of a program to those of another (docs/reference/runtime.md#upgrades). */
 
 import { at, defined } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/digest.ts';
@@ -46,7 +46,7 @@ export interface Conversion {
 type Convert = (fact: Fact) => readonly Row[];
 type Mapping = Readonly<Record<string, (row: unknown) => unknown>>;
 
-const seeGuide = '(docs/guides/run-a-service.md#upgrading)';
+const seeGuide = '(docs/reference/runtime.md#upgrades)';
 const unstored = 'an earlier compiler has stored no instance that equals a new one';
 /** A mapping blocks the controller, and the gateway of `run`. It gets about this long for one row. */
 const rowMsMax = 5000;

@@ -1,4 +1,4 @@
-/** Runs the commands of docs/guides/run-a-service.md on a real Docker engine. */
+/** Runs the commands of docs/guides/deploy.md on a real Docker engine. */
 
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Runs the commands of docs/guides/run-a-service.md on a real Kubernetes cluster. */
+/** Runs the commands of docs/guides/deploy.md on a real Kubernetes cluster. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

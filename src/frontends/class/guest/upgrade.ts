@@ -1,4 +1,4 @@
-/** Converts the instances that another version of the class has stored (docs/guides/run-a-service.md#upgrading). */
+/** Converts the instances that another version of the class has stored (docs/reference/runtime.md#upgrades). */
 
 import type {
   ClassVersion,

@@ -22,7 +22,7 @@ import { type Scanned, scanRecords } from './record.ts';
 
 /** An older copy of the folder is no remedy, because it has lost state too. */
 export const damagedFolderRemedy =
-  'leave this node stopped; a member that has lost state could break earlier promises (docs/guides/run-a-service.md#a-damaged-folder)';
+  'leave this node stopped; a member that has lost state could break earlier promises (docs/reference/runtime.md#a-damaged-folder)';
 
 export interface Recovered {
   /** The facts of each durable relation, or null if nothing was ever written. */

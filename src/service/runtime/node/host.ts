@@ -64,10 +64,10 @@ export interface HostOptions
 const backoffMs = { first: 100, longest: 5_000 };
 
 const lostDiskRemedy =
-  'move its latest folder here; a member without its state could break earlier promises (docs/guides/run-a-service.md)';
+  'move its latest folder here; a member without its state could break earlier promises (docs/reference/runtime.md)';
 
 const copyWarning =
-  'the folder may be a copy, so every peer must find it up to date (docs/guides/run-a-service.md#a-damaged-folder)';
+  'the folder may be a copy, so every peer must find it up to date (docs/reference/runtime.md#a-damaged-folder)';
 
 export class NodeHost {
   readonly #options: HostOptions;

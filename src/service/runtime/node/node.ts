@@ -1,6 +1,6 @@
 /**
  * The event loop of one node, independent of processes and sockets
- * (docs/guides/run-a-service.md#the-runtime).
+ * (docs/reference/runtime.md).
  *
  * Inputs queue in an inbox and are evaluated in batches, and the messages of a batch are written
  * together. The node enforces write-ahead logging: a message leaves only after all earlier ticks

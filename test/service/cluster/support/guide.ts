@@ -1,4 +1,4 @@
-/** Follows docs/guides/run-a-service.md in a sandbox. The integration test and the benchmark share this. */
+/** Follows docs/guides/deploy.md in a sandbox. The integration test and the benchmark share this. */
 
 import { defined } from '../../../../src/base/assert.ts';
 import { root } from '../../../support/files.ts';
@@ -16,7 +16,7 @@ const substitutes: Readonly<Record<string, string>> = {
 
 /** Runs the guide's block that starts with ` ```sh NAME `, and returns its output. */
 export function follow(sandbox: Sandbox, name: string): Promise<string> {
-  const block = codeBlocks('docs/guides/run-a-service.md').find(({ info }) => info[1] === name);
+  const block = codeBlocks('docs/guides/deploy.md').find(({ info }) => info[1] === name);
   const lines = defined(block, `the guide has a block \`${name}\``).text.split('\n');
   const script = lines.map((line) => substitutes[line] ?? line).join('\n');
   return sandbox.run(`trap 'jobs -p | xargs -r kill' EXIT\n${script}`);

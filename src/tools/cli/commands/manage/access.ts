@@ -68,7 +68,7 @@ function peersFileOf({ folder, peers }: AccessFlags): string {
   if (contactsIn(file).length > 0) return file;
   throw new Refusal(
     exists(file)
-      ? `${file} names no directory, so this deployment is fixed (docs/guides/run-a-service.md#managed-and-fixed-deployments)`
+      ? `${file} names no directory, so this deployment is fixed (docs/reference/runtime.md#managed-and-fixed-deployments)`
       : `there is no ${file}. Start the deployment with \`optimize run PLAN --folder DIR\``,
   );
 }

@@ -87,7 +87,7 @@ export async function nodeCommand(
   const { host, isUnwitnessed } = served.value;
   if (isUnwitnessed && host.status().starts === 1) {
     const advice =
-      'no durable peer would notice if it replaced a lost one (docs/guides/run-a-service.md)';
+      'no durable peer would notice if it replaced a lost one (docs/reference/runtime.md)';
     logger.warn({ folder: settings.folder }, `starting with an empty folder; ${advice}`);
   }
   host.setPeers(Array.from(peers.values(), ({ address }) => address));

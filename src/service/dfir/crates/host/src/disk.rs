@@ -13,7 +13,7 @@ pub struct Disk {
 }
 
 /// An older copy of the folder is no remedy, because it has lost state too.
-const DAMAGED_FOLDER_REMEDY: &str = "leave this node stopped; a member that has lost state could break earlier promises (docs/guides/run-a-service.md#a-damaged-folder)";
+const DAMAGED_FOLDER_REMEDY: &str = "leave this node stopped; a member that has lost state could break earlier promises (docs/reference/runtime.md#a-damaged-folder)";
 
 /// Why a folder cannot be used.
 #[derive(Debug)]

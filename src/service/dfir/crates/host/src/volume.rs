@@ -22,8 +22,8 @@ const CHECKSUM_KEY: &str = ",\n  \"checksum\": ";
 /// A folder remembers this many earlier lives, which must fit in a handshake.
 const EARLIER_LIVES_MAX: usize = 100;
 
-pub const LOST_DISK_REMEDY: &str = "move its latest folder here; a member without its state could break earlier promises (docs/guides/run-a-service.md)";
-pub const COPY_WARNING: &str = "the folder may be a copy, so every peer must find it up to date (docs/guides/run-a-service.md#a-damaged-folder)";
+pub const LOST_DISK_REMEDY: &str = "move its latest folder here; a member without its state could break earlier promises (docs/reference/runtime.md)";
+pub const COPY_WARNING: &str = "the folder may be a copy, so every peer must find it up to date (docs/reference/runtime.md#a-damaged-folder)";
 
 #[derive(Clone, Default, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
