@@ -226,7 +226,7 @@ function countsOf(
   return [...counts, { parameter: groups, min: 2, role: null, shareOf: byKey }];
 }
 
-/** Returns the mean number of commands in the batches of a role, or null if it has closed none. */
+/** Returns the commands per batch at a role's busiest batcher, or null if it has closed no batch. */
 export function batchSizeOf({ checked, program, profile }: Variant, role: string): number | null {
   const parts = 'services' in checked && checked.services.find((each) => each.role === role);
   if (!parts) return null;
