@@ -75,7 +75,7 @@ export function trustedParts({ written }: Checked, logs: readonly LogStatus[]): 
   if (written.roles.every(({ log }) => log === undefined)) {
     return hasSessions ? ['the sessions are correct (trusted, not proved)'] : [];
   }
-  const templates = `the replica${hasSessions ? ', the sessions' : ''} and the moves`;
+  const templates = `the replica${hasSessions ? ', the sessions' : ''} and the moves of keys`;
   return [
     `${templates} are correct (trusted, not proved)`,
     ...logs.map(({ name, proof }) =>

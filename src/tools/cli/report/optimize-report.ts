@@ -324,7 +324,7 @@ function clientTexts({ cost, plan }: PlanDocument): readonly string[] {
 
 function searchLines(document: PlanDocument, verbose: boolean, columns: number): readonly string[] {
   const { stop, iterations, enodes, eclasses, optimal, cutOff } = document.search;
-  const skipped = 'skipped: designs were compared, but no split of this one was tried';
+  const skipped = 'skipped: batches and groups were compared, but no role of this plan was split';
   if (!verbose) return field('Search', stop === 'skipped' ? [skipped] : [], columns);
   const size = `${counted(iterations, 'iteration')}, ${grouped(enodes)} e-nodes, ${grouped(eclasses)} e-classes`;
   const bounds = Object.entries(cutOff).map(([bound, times]) => `${times} x ${bound}`);
