@@ -5,9 +5,10 @@
 
 import { groupBy } from '../../base/collections.ts';
 import { type Atom, atomsOf, type Clause } from './clause.ts';
-import { evaluateInteger } from './constant.ts';
+import { evaluateInteger, parameterValues } from './constant.ts';
 import type { Expression } from './expression.ts';
-import type { Role } from './program.ts';
+import type { Program, Role } from './program.ts';
+import { membersOf } from './size.ts';
 import type { Column } from './type.ts';
 
 /** A count of members that some clause waits for. */
@@ -89,4 +90,13 @@ function thresholds(
     if (operator === '==' || operator === '>=') return constant(right);
     return operator === '>' ? constant(right).map((count) => count + 1) : [];
   });
+}
+
+/** Returns how many members a role can lose, and still have one member and every awaited quorum. */
+export function spareMembers(program: Program, role: string): number {
+  const quorums = program.roles
+    .flatMap((each) => awaitedCounts(each, parameterValues(program)))
+    .filter(({ roles }) => roles.has(role))
+    .map(({ count }) => count);
+  return Math.max(0, membersOf(program, role) - Math.max(1, ...quorums));
 }

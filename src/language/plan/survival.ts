@@ -3,8 +3,7 @@
  * them apart, so the result holds for all of its plans.
  */
 
-import { awaitedCounts } from '../ir/awaited-counts.ts';
-import { parameterValues } from '../ir/constant.ts';
+import { spareMembers } from '../ir/awaited-counts.ts';
 import type { Program } from '../ir/program.ts';
 import { membersOf } from '../ir/size.ts';
 import type { SourceTypes } from '../ir/type.ts';
@@ -46,10 +45,7 @@ export function survivalOf({ program, written, types }: Subject, zones = 1): Sur
 
 /** Returns the base roles that have one member, or all of whose members some clause waits for. */
 export function rolesWithoutSpare(program: Program): readonly string[] {
-  const awaited = program.roles.flatMap((role) => awaitedCounts(role, parameterValues(program)));
-  const needsAll = (role: string): boolean =>
-    awaited.some(({ roles, count }) => roles.has(role) && count >= membersOf(program, role));
-  return baseRolesOf(program).filter((role) => membersOf(program, role) === 1 || needsAll(role));
+  return baseRolesOf(program).filter((role) => spareMembers(program, role) === 0);
 }
 
 function baseRolesOf({ roles }: Program): readonly string[] {

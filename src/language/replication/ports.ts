@@ -2,11 +2,9 @@
 
 import { defined } from '../../base/assert.ts';
 import { camelCase } from '../../base/unused-name.ts';
-import { awaitedCounts } from '../ir/awaited-counts.ts';
+import { spareMembers } from '../ir/awaited-counts.ts';
 import { holds, now, variables } from '../ir/build.ts';
-import { parameterValues } from '../ir/constant.ts';
 import type { Channel } from '../ir/program.ts';
-import { membersOf } from '../ir/size.ts';
 import type { Type } from '../ir/type.ts';
 import type { CommandLayout } from './command.ts';
 import type { Expansion, Instance, Module } from './expansion.ts';
@@ -83,13 +81,7 @@ export function addLog(
   const f = log.program.parameters.find((each) => each.name === 'f');
   const tolerated = defined(f, 'the checker requires the parameter f').value;
   // A role that has lost all its members, or a quorum of them, stops the log whatever `f` says.
-  const awaited = log.program.roles.flatMap((each) =>
-    awaitedCounts(each, parameterValues(log.program)),
-  );
-  const spares = namesOf(log.program.roles).map((each) => {
-    const quorums = awaited.filter(({ roles }) => roles.has(each)).map(({ count }) => count);
-    return Math.max(0, membersOf(log.program, each) - Math.max(1, ...quorums));
-  });
+  const spares = namesOf(log.program.roles).map((each) => spareMembers(log.program, each));
   expansion.tolerated.push([role, Math.min(tolerated, ...spares)]);
   const others = namesOf(log.program.roles).filter((each) => each !== log.host);
   expansion.logRoles.push(...others.map((each) => ({ host: role, part: name(each) })));
