@@ -3,6 +3,7 @@
 import { at } from '../../base/assert.ts';
 import { claimName } from '../../base/unused-name.ts';
 import { type Method, SENT_AT } from '../../language/ir/method.ts';
+import { sessionPrefix } from '../../language/ir/sessions.ts';
 import { reservedWords } from '../../language/syntax/parse/keywords.ts';
 import { sleepsMs } from './guest/alarm.ts';
 import type { Call } from './guest/host.ts';
@@ -53,8 +54,11 @@ const requestColumns = `c: client, id: int, key: string, arguments: string, ${SE
 /** Names the role and the channel of each method. `own` gives the name that `$hint` stands for. */
 function chooseNames(exported: ExportedClass) {
   const taken = new Set([...reservedWords, 'client']);
-  const fresh = (hint: string): string =>
-    claimName(hint.replace(/\W/g, '_').replace(/^(_|session_)/, 'x$1'), taken);
+  const fresh = (hint: string): string => {
+    const name = hint.replace(/\W/g, '_');
+    const isReserved = name.startsWith('_') || name.startsWith(sessionPrefix);
+    return claimName(isReserved ? `x${name}` : name, taken);
+  };
   const methods = exported.methods.map((each) => ({ ...each, channel: fresh(each.name) }));
   const role = fresh(exported.name.replace(/^./, (first) => first.toLowerCase()));
   const names = new Map<string, string>();

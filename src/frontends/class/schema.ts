@@ -3,7 +3,7 @@
 import ts from 'typescript';
 import { at } from '../../base/assert.ts';
 import type { JsonSchema } from '../../language/ir/method.ts';
-import { typedArrays } from './guest/state.ts';
+import { typedArrays } from './guest/containers.ts';
 import { isOfApi, isStandard, type TypedFile } from './type-check.ts';
 
 const { TypeFlags, SymbolFlags } = ts;

@@ -2,7 +2,7 @@
 
 import { Prng } from '../../base/prng.ts';
 import { withinTime } from '../../base/within-time.ts';
-import { frozenHint, missingHint } from './guest/errors.ts';
+import type { Breach } from '../../language/ir/method.ts';
 import type { Call, Effect, Host } from './guest/host.ts';
 
 /** A trial ends after this many steps and stored characters, so a busy machine gives the same verdict. */
@@ -20,10 +20,10 @@ interface Defect {
 const keepInFields =
   'keep all state in fields, and copy a constant with `structuredClone` to change it';
 
-const helpByHint = new Map([
-  [frozenHint, keepInFields],
-  [missingHint, 'an imported module needs it; let the caller do this, and pass the result'],
-]);
+const helpByBreach: Readonly<Record<Breach, string>> = {
+  frozen: keepInFields,
+  'missing-global': 'an imported module needs it; let the caller do this, and pass the result',
+};
 
 /**
  * Returns the first call that shows state outside the instance, or needs a missing global. Each call
@@ -45,11 +45,10 @@ export function findDefect(host: Host, other: Host, calls: readonly Call[]): Def
       work.set(method, spent + host.stepsTaken() + after.length);
       const differsOn = (replica: Host) =>
         JSON.stringify(effect) !== JSON.stringify(replica.invoke(...input));
-      for (const [hint, help] of helpByHint) {
-        if (outcome === 'threw' && value.endsWith(hint))
-          return { call, symptom: `threw: ${value}`, help };
-      }
-      if (differsOn(host)) return { call, ...unequal };
+      const differs = differsOn(host);
+      const breach = outcome === 'threw' ? host.invoke.diagnose(...input)?.breach : null;
+      if (breach) return { call, symptom: `threw: ${value}`, help: helpByBreach[breach] };
+      if (differs) return { call, ...unequal };
       made.push({ call, differsOn });
       // A large instance would make all further calls slow.
       state = after.length > workMax / calls.length ? state : after;

@@ -48,7 +48,11 @@ export interface RuntimeError {
   /** The name and the message. */
   readonly text: string;
   readonly stack: string;
+  readonly breach: Breach | null;
 }
+
+/** A call has tried to change a frozen object, or has used a global of Node.js or of a browser. */
+export type Breach = 'frozen' | 'missing-global';
 
 /** From this position on, counted from 1, embedded code comes from `file:line`, or `""` if not the user's. */
 export type CodePlace = readonly [line: number, column: number, place: string];

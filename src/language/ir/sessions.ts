@@ -6,12 +6,15 @@
 import type { Channel, Program } from './program.ts';
 import { baseRole, channelNamed } from './schema.ts';
 
+/** Generated programs keep their own names clear of this prefix. */
+export const sessionPrefix = 'session_';
+
 /** The names of the channels. If several roles have sessions, each adds its own suffix. */
-export const sessionChannelNames = {
-  open: 'session_open',
-  opened: 'session_opened',
-  error: 'session_error',
-} as const;
+export const sessionChannelNames: Readonly<Record<keyof SessionChannels, string>> = {
+  open: `${sessionPrefix}open`,
+  opened: `${sessionPrefix}opened`,
+  error: `${sessionPrefix}error`,
+};
 
 /** The time after which a `once` request is sent again if the workload has no `retry`. */
 export const sessionRetryMs = 500;

@@ -1,16 +1,22 @@
 /** Turns what a class has thrown into the message for its caller. */
 
-import type { RuntimeError } from '../../../language/ir/method.ts';
+import type { Breach, RuntimeError } from '../../../language/ir/method.ts';
 import { toJson } from './json.ts';
 import { asOwnError } from './web.ts';
 
 const messageLengthMax = 1_000;
 
-/** Ends the message of a call that has tried to change a frozen object. */
-export const frozenHint = '; objects outside the instance are frozen';
+const hints: Readonly<Record<Breach, string>> = {
+  frozen: '; objects outside the instance are frozen',
+  'missing-global': '; a class lacks this global',
+};
 
-/** Ends the message of a call that has used a global of Node.js or of a browser. */
-export const missingHint = '; a class lacks this global';
+/** V8 gives these errors no code, so only its wording tells them from others. */
+function breachOf(thrown: unknown): Breach | null {
+  if (isMissingGlobal(thrown)) return 'missing-global';
+  const isFrozen = thrown instanceof TypeError && /read only|not extensible/.test(thrown.message);
+  return isFrozen ? 'frozen' : null;
+}
 
 export function isMissingGlobal(thrown: unknown): boolean {
   return thrown instanceof ReferenceError && /^[\w$]+ is not defined$/.test(thrown.message);
@@ -38,7 +44,12 @@ export function seenBy(statement: 'throw' | 'catch', thrown: unknown): unknown {
 export function noteUncaught(origin: string, thrown: unknown): void {
   if (diagnosis === null || diagnosis.isDeliberate.get(thrown)) return;
   const { name, stack } = Object(thrown);
-  diagnosis.errors.push({ origin, text: `${name}: ${messageOf(thrown)}`, stack: String(stack) });
+  diagnosis.errors.push({
+    origin,
+    text: `${name}: ${messageOf(thrown)}`,
+    stack: String(stack),
+    breach: breachOf(asOwnError(thrown)),
+  });
 }
 
 export function messageOf(value: unknown): string {
@@ -46,9 +57,8 @@ export function messageOf(value: unknown): string {
     const thrown = asOwnError(value);
     const what = thrown instanceof Error ? thrown.message : thrown;
     const message = typeof what === 'string' ? what : toJson(what);
-    if (isMissingGlobal(thrown)) return message + missingHint;
-    const isFrozen = thrown instanceof TypeError && /read only|not extensible/.test(message);
-    const hint = isFrozen ? frozenHint : '';
+    const breach = breachOf(thrown);
+    const hint = breach === null ? '' : hints[breach];
     // A string of the language has no lone surrogates.
     return message.slice(0, messageLengthMax).replace(/\p{Surrogate}/gu, '\uFFFD') + hint;
   } catch {

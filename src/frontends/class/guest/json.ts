@@ -24,8 +24,13 @@ export function linked(parameters: JsonSchema): JsonSchema {
 
 /** Checks JSON data against a `linked` schema, and returns the value that it stands for. Throws `TypeError`. */
 export function fromJson(schema: JsonSchema, data: unknown, place: string, depth = 0): unknown {
-  if (depth > depthMax) throw new TypeError(`an argument has more than ${depthMax} levels`);
   requireForm(schema, data, place);
+  return fromWellFormed(schema, data, place, depth);
+}
+
+/** Like `fromJson`, for data that has passed `hasForm`. */
+function fromWellFormed(schema: JsonSchema, data: unknown, place: string, depth: number): unknown {
+  if (depth > depthMax) throw new TypeError(`an argument has more than ${depthMax} levels`);
   if (schema.anyOf !== undefined) return fromUnion(schema.anyOf, data, place, depth);
   if (schema.type === 'object')
     return fromObject(schema, data as Record<string, unknown>, place, depth);
@@ -84,7 +89,7 @@ function fromUnion(
   const problems = new Set<string>();
   for (const schema of cases.filter((each) => hasForm(each, data))) {
     try {
-      return fromJson(schema, data, place, depth);
+      return fromWellFormed(schema, data, place, depth);
     } catch (thrown) {
       problems.add((thrown as TypeError).message);
     }
@@ -117,7 +122,7 @@ function fromObject(
   }
   const object = {};
   for (const { name, field } of fields) {
-    const value = fromJson(field, data[name], `${place}.${name}`, depth + 1);
+    const value = fromWellFormed(field, data[name], `${place}.${name}`, depth + 1);
     // An explicit `undefined` would erase a stored value in `{ ...stored, ...changes }`.
     if (value !== undefined) define(object, name, value);
   }

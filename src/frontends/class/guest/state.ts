@@ -7,6 +7,17 @@
 
 import type { ClassVersion } from '../../../language/ir/method.ts';
 import { type Constants, define } from './constants.ts';
+import {
+  array,
+  type Container,
+  date,
+  hole,
+  map,
+  pattern,
+  set,
+  typedArray,
+  typedArrays,
+} from './containers.ts';
 import type { Successor } from './versions.ts';
 
 /** The most UTF-16 code units in the text of an instance or of a result. */
@@ -19,80 +30,8 @@ type Tag = 'undefined' | 'hole' | 'number' | 'bigint' | 'constant';
 /** The properties alternate between key and value, and so do the contents of a map. */
 type Row = readonly [prototype: string, properties: readonly Cell[], contents: readonly Cell[]];
 
-const hole = Symbol('hole');
 /** The prototype of a stand-in has this key, with the name of the class or constant that is gone. */
 const gone = Symbol('gone');
-
-/** A built-in class. `create` gets the contents as cells, because other objects do not exist yet. */
-interface Container<T = object> {
-  create(contents: readonly Cell[]): T;
-  read?(from: T, add: (value: unknown) => void): void;
-  fill?(target: T, contents: readonly unknown[]): void;
-}
-
-const array: Container<unknown[]> = {
-  create: ({ length }) => new Array(length),
-  read(from, add) {
-    for (let at = 0; at < from.length; at++) add(at in from ? from[at] : hole);
-  },
-  fill(target, contents) {
-    for (let at = 0; at < contents.length; at++) {
-      if (contents[at] !== hole) target[at] = contents[at];
-    }
-  },
-};
-
-// A subclass may override methods, so these call the built-in ones.
-const map: Container<Map<unknown, unknown>> = {
-  create: () => new Map(),
-  read(from, add) {
-    Map.prototype.forEach.call(from, (value, key) => {
-      add(key);
-      add(value);
-    });
-  },
-  fill(target, contents) {
-    for (let at = 0; at < contents.length; at += 2) {
-      Map.prototype.set.call(target, contents[at], contents[at + 1]);
-    }
-  },
-};
-
-const set: Container<Set<unknown>> = {
-  create: () => new Set(),
-  read: (from, add) => Set.prototype.forEach.call(from, add),
-  fill(target, contents) {
-    for (const item of contents) Set.prototype.add.call(target, item);
-  },
-};
-
-const date: Container<Date> = {
-  create: ([ms]) => new Date(typeof ms === 'number' ? ms : Number.NaN),
-  read: (from, add) => add(Date.prototype.getTime.call(from)),
-};
-
-const pattern: Container<RegExp> = {
-  create: ([source, flags, lastIndex]) =>
-    Object.assign(new RegExp(`${source}`, `${flags}`), { lastIndex }),
-  read: ({ source, flags, lastIndex }, add) => [source, flags, lastIndex].forEach(add),
-};
-
-type TypedArrayClass = new (length: number) => ArrayBufferView & Iterable<unknown>;
-
-export const typedArrays: readonly TypedArrayClass[] = [
-  ...[Int8Array, Int16Array, Int32Array, BigInt64Array, Float32Array, Float64Array],
-  ...[Uint8Array, Uint16Array, Uint32Array, BigUint64Array, Uint8ClampedArray],
-];
-
-function typedArray(Class: TypedArrayClass): Container<InstanceType<TypedArrayClass>> {
-  return {
-    create: ({ length }) => new Class(length),
-    read(from, add) {
-      for (const item of from) add(item);
-    },
-    fill: (target, contents) => Class.prototype.set.call(target, contents),
-  };
-}
 
 /** A prototype, with its name in rows. A class without a container has only properties. */
 interface Kind {
@@ -132,11 +71,12 @@ export class StateCodec {
   save(instance: object): string {
     const numbers = new Map([[instance, 0]]);
     const rows: Row[] = [];
+    const buffers: ArrayBufferLike[] = [];
     // The loop also visits the objects that `#cellOf` adds.
     for (const object of numbers.keys()) {
       const kind = this.#kindOf(Object.getPrototypeOf(object));
       const contents: Cell[] = [];
-      kind.container?.read?.(object, (value) => {
+      kind.container?.read(object, (value) => {
         requireShort('object', contents.push(this.#cellOf(value, numbers)));
       });
       const properties: Cell[] = [];
@@ -144,8 +84,9 @@ export class StateCodec {
         properties.push(this.#cellOf(key, numbers), this.#cellOf(dataOf(object, key), numbers));
       }
       rows.push([kind.name, properties, contents]);
+      if (ArrayBuffer.isView(object)) buffers.push(object.buffer);
     }
-    requireOwnBuffers(numbers.keys());
+    requireOwnBuffers(buffers);
     const text = JSON.stringify(rows);
     requireShort('object', text.length);
     return text;
@@ -300,8 +241,7 @@ function keysOf(object: object, { container, isBuiltIn }: Kind): readonly Proper
   return [...Object.keys(object), ...Object.getOwnPropertySymbols(object)];
 }
 
-function requireOwnBuffers(objects: Iterable<object>): void {
-  const buffers = [...objects].filter(ArrayBuffer.isView).map(({ buffer }) => buffer);
+function requireOwnBuffers(buffers: readonly ArrayBufferLike[]): void {
   if (buffers.length < 2 || new Set(buffers).size === buffers.length) return;
   throw new TypeError('two views of one buffer cannot be stored; copy one with `slice`');
 }

@@ -2,6 +2,7 @@
 
 import type { ClassVersion, Declarations } from '../../../language/ir/method.ts';
 import { type Constants, define, isPrototype, partsOf } from './constants.ts';
+import { replaceContents } from './containers.ts';
 
 /**
  * Returns a text by which another version of the class can recognize the constant. Code counts only where
@@ -153,18 +154,8 @@ function entriesOf(holder: object): ReadonlyMap<unknown, unknown> {
   return new Map([...(holder instanceof Map ? holder : []), ...properties]);
 }
 
-/** A subclass may override methods, so this calls the built-in ones. */
 function replaceParts(holder: object, replace: (part: unknown) => unknown): void {
   for (const key of Reflect.ownKeys(holder))
     Reflect.set(holder, key, replace(Reflect.get(holder, key)));
-  if (holder instanceof Map) {
-    const entries = [...Map.prototype.entries.call(holder)];
-    Map.prototype.clear.call(holder);
-    for (const [key, value] of entries)
-      Map.prototype.set.call(holder, replace(key), replace(value));
-  } else if (holder instanceof Set) {
-    const items = [...Set.prototype.values.call(holder)];
-    Set.prototype.clear.call(holder);
-    for (const item of items) Set.prototype.add.call(holder, replace(item));
-  }
+  replaceContents(holder, replace);
 }
