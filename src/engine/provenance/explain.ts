@@ -2,7 +2,6 @@
 
 import { at, defined } from '../../base/assert.ts';
 import { grouped } from '../../base/counted.ts';
-import type { Display } from '../../language/ir/program.ts';
 import { keyOfFact } from '../exec/value.ts';
 import {
   type ClauseSource,
@@ -20,26 +19,20 @@ export interface ExplainSettings {
   readonly question: Explanation['question'];
   readonly stepsMax: number;
   readonly sourceOf: (clause: string) => ClauseSource;
-  readonly display?: Display | undefined;
 }
 
 /** Derives the earliest fact that matches the query, or explains why there is none. */
 export function explainFact(
   derivations: Derivations,
   query: Query,
-  { question, stepsMax, sourceOf, display }: ExplainSettings,
+  { question, stepsMax, sourceOf }: ExplainSettings,
 ): Explanation {
   const found = occurrences(derivations, query).sort((a, b) => a.at - b.at || a.tick - b.tick);
   const matches = new Set(found.map(({ key }) => key)).size;
   const [first] = found;
   const isAdded = (clause: string): boolean => sourceOf(clause).isAdded === true;
   const root = first?.derive() ?? whyNot(derivations, query, isAdded);
-  const asWritten = (text: string): string => withWrittenNames(text, display);
-  const steps = listSteps(root, stepsMax).map(({ fact, note, ...step }) => ({
-    ...step,
-    fact: asWritten(fact),
-    ...(note !== undefined && { note: asWritten(note) }),
-  }));
+  const steps = listSteps(root, stepsMax);
   const ids = new Set(steps.flatMap(({ clause }) => clause ?? []));
   const isMessage = at(query.targets, 0).isChannel;
   let summary: string;
@@ -55,7 +48,7 @@ export function explainFact(
     question,
     fact: query.text,
     matches,
-    summary: asWritten(summary),
+    summary,
     steps,
     clauses: Object.fromEntries([...ids].map((id) => [id, sourceOf(id)])),
   };
@@ -113,18 +106,4 @@ function describeCause(root: LazyStep): string {
   if (note === undefined) return `The search for a cause reached its limit at ${fact}.`;
   const place = node === undefined || unreadKinds.includes(kind) ? '' : ` at ${node}`;
   return `Likeliest cause: no ${fact}${place} (${note}).`;
-}
-
-/** Replaces the stand-ins that an expansion has introduced by the channels that the user wrote. */
-function withWrittenNames(text: string, display: ExplainSettings['display']): string {
-  if (display === undefined) return text;
-  const standIns = new Map(display.standIns);
-  // The stand-in of a send has the receiver as its first column.
-  const nameAndReceiver = /\b(\w+)\((\w+:\d+|_)(?:, )?/g;
-  const relationName = /\b\w+(?=\()/g;
-  return text
-    .replace(nameAndReceiver, (start, name, receiver) =>
-      display.addressed.includes(name) ? `${standIns.get(name)}@${receiver}(` : start,
-    )
-    .replace(relationName, (name) => standIns.get(name) ?? name);
 }

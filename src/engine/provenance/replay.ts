@@ -16,7 +16,7 @@ import { type NodeCode, simulatedLimits } from '../exec/node-code.ts';
 import type { Topology, TopologyNode } from '../exec/topology.ts';
 import { type Fact, keyOfFact } from '../exec/value.ts';
 import type { InputLog, LoggedMessage, ProcessLog } from '../sim/input-log.ts';
-import { matches, printRow, type Row, Unifier } from './pattern.ts';
+import { matches, printPattern, printRow, type Row, Unifier } from './pattern.ts';
 import { type Entry, type Interval, type Ticks, Timeline } from './timeline.ts';
 
 export type AtomLiteral = Extract<Literal, { readonly atom: Atom }>;
@@ -152,9 +152,21 @@ export class ReplayedNode {
     );
   }
 
+  /** Returns the name that the user wrote, if the relation is a generated stand-in for it. */
+  writtenName(relation: string): string {
+    return this.program.display?.standIns.find(([name]) => name === relation)?.[1] ?? relation;
+  }
+
+  /** Prints a row with the names that the user wrote. */
   print(slot: number, row: Row): string {
     const name = this.nameOf(slot);
-    return printRow(name, row, shownColumns(this.program, name, at(this.layout.columns, slot)));
+    const columns = shownColumns(this.program, name, at(this.layout.columns, slot));
+    // The name of a view, such as `stable r`, ends with that of its relation.
+    const relation = this.nameOf(this.sourceOf(slot));
+    const written = name.slice(0, -relation.length) + this.writtenName(relation);
+    if (!this.program.display?.addressed.includes(relation)) return printRow(written, row, columns);
+    const receiver = printPattern(row[0] ?? null, columns[0]?.type);
+    return printRow(`${written}@${receiver}`, row.slice(1), columns.slice(1));
   }
 
   /** Returns the fields that locate a step in a tick of this process. */

@@ -115,7 +115,7 @@ class Search {
     const fact = this.#run.printMessage(name, row, to);
     const { columns } = defined(channelNamed(this.#run.topology.program, name), 'a channel');
     const isVague = specificity(row, columns) === 0;
-    return this.#goal({ fact, isVague }, () => this.#whyUnread(name, row, to, fact));
+    return this.#goal(name, { fact, isVague }, () => this.#whyUnread(name, row, to, fact));
   }
 
   /** Asks in turn whether the message was lost, late, not requested, misrouted or not derived. */
@@ -160,7 +160,8 @@ class Search {
     if (kind === 'channel') return this.unread(node.nameOf(slot), row, node.name);
     const about = { fact: node.print(slot, row), node: node.name };
     const isVague = specificity(row, at(node.layout.columns, slot)) === 0;
-    return this.#goal({ ...about, ...(needed && node.at(lastOf(needed))), isVague }, () => {
+    const missing = { ...about, ...(needed && node.at(lastOf(needed))), isVague };
+    return this.#goal(node.nameOf(slot), missing, () => {
       if (node.log.ticks.length === 0)
         return [{ kind: 'no-input', ...about, note: 'its first tick failed' }];
       if (kind === 'timer') return [{ kind: 'no-input', ...about, note: 'the timer never fired' }];
@@ -182,10 +183,12 @@ class Search {
 
   /** Returns the one obstacle for a missing fact, so that the search ends on cycles. */
   #goal(
+    relation: string,
     about: Pick<Obstacle, 'fact' | 'node' | 'tick' | 'isVague'>,
     find: () => readonly Obstacle[],
   ): Obstacle {
-    const key = `${this.#deadline} ${about.node} ${about.tick} ${about.fact}`;
+    // A stand-in prints like the relation that it stands for.
+    const key = `${this.#deadline} ${about.node} ${about.tick} ${relation} ${about.fact}`;
     const causes = (): readonly Obstacle[] => {
       const found = find();
       if (found.length > 0) return found;
@@ -335,7 +338,8 @@ class Search {
       const exact = node.unifier.rowOf(args, instance);
       const hasHeld = node.find(slot, exact).length > 0;
       const causes = hasHeld ? [] : [search.never(node, slot, exact, needed)];
-      const note = `no fact has the form ${printLiteral(failed)}`;
+      const atom = { ...failed.atom, relation: node.writtenName(failed.atom.relation) };
+      const note = `no fact has the form ${printLiteral({ ...failed, atom })}`;
       return { kind: 'condition', note, causes: () => causes };
     }
 
@@ -408,7 +412,7 @@ class Search {
     const dropped = this.#dropped(node, slot, fact, to);
     const then = only(tick);
     const causes = dropped.length > 0 ? dropped : this.#underived(node, slot, row, then, then);
-    return causes.length === 0 ? [] : [this.#goal(about, () => causes)];
+    return causes.length === 0 ? [] : [this.#goal(node.nameOf(slot), about, () => causes)];
   }
 
   /** Explains why a fact was not carried beyond a tick. */

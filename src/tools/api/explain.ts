@@ -56,7 +56,6 @@ export function createExplainer(
         question,
         stepsMax,
         sourceOf: (id) => sourceOf(texts, id),
-        display: texts.original.program.display,
       }),
   };
 }
