@@ -1,23 +1,15 @@
 /** Writes the TypeScript module with which `compart/client` calls a program. */
-import type { JsonSchema } from '../../language/ir/method.ts';
-import { inputSchema, outputSchema } from '../client/method-calls.ts';
+import { opaque, type Schema, schemasOf } from '../client/schemas.ts';
 import { publicName, type RequestChannel, type Service } from '../client/service.ts';
-import { inputShape, isVisible, outputShapes, REPLY_FIELD, type Shape } from '../client/shape.ts';
 
 export function printClient(service: Service): string {
   const operations = service.requests.flatMap((request) => {
-    const outputs = [...outputShapes(service, request)];
-    const types = outputs.map(([channel, shape]) =>
-      typeOf(shape, outputs.length === 1 ? [] : [`readonly ${REPLY_FIELD}: '${channel}'`]),
-    );
-    const { method } = request;
-    const input = method ? jsonTypeOf(inputSchema(method)) : typeOf(inputShape(request));
-    const output = method ? jsonTypeOf(outputSchema(method)) : types.join(' | ');
+    const { input, output } = schemasOf(service, request);
     return [
       `  /** ${summaryOf(request)} */`,
       `  readonly ${publicName(request)}: {`,
-      `    readonly input: ${input};`,
-      `    readonly output: ${output || 'undefined'};`,
+      `    readonly input: ${typeOf(input)};`,
+      `    readonly output: ${output === null ? 'undefined' : typeOf(output)};`,
       '  };',
     ];
   });
@@ -62,63 +54,31 @@ function summaryOf({ until, retryMs }: RequestChannel): string {
   return `Awaits ${replies}. ${sent}`;
 }
 
-/** `more` adds properties to a record. */
-function typeOf(shape: Shape, more: readonly string[] = []): string {
-  switch (shape.kind) {
-    case 'int':
-    case 'id':
-      return 'number';
-    case 'bool':
-      return 'boolean';
-    case 'string':
-      return 'string';
-    case 'enum':
-      return shape.variants.map((name) => `'${name}'`).join(' | ');
-    case 'record': {
-      const fields = shape.fields
-        .filter(({ type }) => isVisible(type))
-        .map(({ name, type }) => `readonly ${name}: ${typeOf(type)}`);
-      const all = [...more, ...fields];
-      return all.length === 0 ? 'Record<string, never>' : `{ ${all.join('; ')} }`;
-    }
-    case 'tuple': {
-      const items = shape.items.filter(isVisible).map((item) => typeOf(item));
-      return `readonly [${items.join(', ')}]`;
-    }
-    case 'list':
-    case 'set':
-      return `ReadonlyArray<${typeOf(shape.item)}>`;
-    case 'map':
-      return `ReadonlyArray<readonly [${typeOf(shape.key)}, ${typeOf(shape.value)}]>`;
-    default:
-      return 'compart.Opaque';
-  }
+function typeOf(schema: Schema): string {
+  const { type = 'unknown' } = schema;
+  if (schema === opaque) return 'compart.Opaque';
+  if (schema.const !== undefined) return JSON.stringify(schema.const);
+  const cases = schema.anyOf ?? schema.oneOf ?? schema.enum?.map((name) => ({ const: name }));
+  if (cases !== undefined) return [...new Set(cases.map(typeOf))].join(' | ');
+  if (type === 'object') return objectTypeOf(schema);
+  if (type === 'array') return arrayTypeOf(schema);
+  return type === 'integer' ? 'number' : type;
 }
 
-function jsonTypeOf(schema: JsonSchema): string {
-  const { type = 'unknown', anyOf, prefixItems, minItems = 0, items } = schema;
-  if (schema.const !== undefined) return JSON.stringify(schema.const);
-  if (anyOf !== undefined) return [...new Set(anyOf.map(jsonTypeOf))].join(' | ');
-  if (type === 'object') return jsonObjectTypeOf(schema);
-  if (type !== 'array') return type;
-  const rest = `ReadonlyArray<${jsonTypeOf(items || {})}>`;
+function arrayTypeOf({ prefixItems, minItems = 0, maxItems, items }: Schema): string {
+  if (maxItems === 0) return 'readonly []';
+  const rest = `ReadonlyArray<${typeOf(items || {})}>`;
   if (prefixItems === undefined) return rest;
-  const fixed = prefixItems
-    .map(jsonTypeOf)
-    .map((each, at) => (at < minItems ? each : `(${each})?`));
+  const fixed = prefixItems.map(typeOf).map((each, at) => (at < minItems ? each : `(${each})?`));
   return `readonly [${[...fixed, ...(items ? [`...${rest}`] : [])].join(', ')}]`;
 }
 
-function jsonObjectTypeOf({
-  properties = {},
-  required = [],
-  additionalProperties,
-}: JsonSchema): string {
+function objectTypeOf({ properties = {}, required = [], additionalProperties }: Schema): string {
   const fields = Object.entries(properties).map(([name, schema]) => {
-    const key = /^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name);
-    return `readonly ${key}${required.includes(name) ? '' : '?'}: ${jsonTypeOf(schema)}`;
+    const key = /^[a-z_$][\w$]*$/i.test(name) ? name : JSON.stringify(name);
+    return `readonly ${key}${required.includes(name) ? '' : '?'}: ${typeOf(schema)}`;
   });
-  if (additionalProperties)
-    fields.push(`readonly [key: string]: ${jsonTypeOf(additionalProperties)}`);
+  if (additionalProperties) fields.push(`readonly [key: string]: ${typeOf(additionalProperties)}`);
+  if (fields.length === 0 && additionalProperties === false) return 'Record<string, never>';
   return `{ ${fields.join('; ')} }`;
 }

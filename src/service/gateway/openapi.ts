@@ -1,7 +1,7 @@
 /** The OpenAPI 3.1 document of a gateway. */
 
 import type { ClientErrorCode } from '../client/errors.ts';
-import { inputSchema, outputSchema } from '../client/method-calls.ts';
+import { objectOf, opaqueDefinition, type Schema, schemasOf } from '../client/schemas.ts';
 import {
   publicName,
   type RequestChannel,
@@ -9,7 +9,7 @@ import {
   whyAmbiguous,
   whyNotIdempotent,
 } from '../client/service.ts';
-import { inputShape, isVisible, outputShapes, REPLY_FIELD, type Shape } from '../client/shape.ts';
+import { outputShapes } from '../client/shape.ts';
 
 export type GatewayErrorCode =
   | ClientErrorCode
@@ -59,16 +59,14 @@ const errorMeanings: Readonly<Record<number, string>> = {
 /** The statuses that only a `once` request can get. */
 const sessionStatuses = [errorStatus.expired, errorStatus.fault].map(String);
 
-type Schema = Readonly<Record<string, unknown>>;
-
-const opaque: Schema = { $ref: '#/components/schemas/Opaque' };
+type Section = Readonly<Record<string, unknown>>;
 
 export function pathOf(request: RequestChannel): string {
   return `/v1/${encodeURI(publicName(request))}`;
 }
 
-export function openApiDocument(service: Service): Schema {
-  const text = { type: 'string' };
+export function openApiDocument(service: Service): Section {
+  const text = { type: 'string' } as const;
   const error = objectOf({ code: { ...text, enum: Object.keys(errorStatus) }, message: text });
   return {
     openapi: '3.1.0',
@@ -90,14 +88,7 @@ export function openApiDocument(service: Service): Schema {
       ),
       schemas: {
         Error: objectOf({ error }),
-        Opaque: {
-          anyOf: [
-            ...(['bool', 'int', 'string'] as const).map((kind) => schemaOf({ kind })),
-            arrayOf(opaque),
-            objectOf({ set: arrayOf(opaque) }),
-            objectOf({ map: arrayOf(tupleOf([opaque, opaque])) }),
-          ],
-        },
+        Opaque: opaqueDefinition,
       },
     },
   };
@@ -117,113 +108,61 @@ const idempotencyHeader = {
   schema: { type: 'string', minLength: 1 },
 };
 
-function operationOf(service: Service, request: RequestChannel): Schema {
-  const { name, receivers, retryMs, session, method } = request;
+function operationOf(service: Service, request: RequestChannel): Section {
+  const { receivers, retryMs, session } = request;
   const statuses = Object.keys(errorMeanings).filter(
     (status) => session !== undefined || !sessionStatuses.includes(status),
   );
-  const outputs = [...outputShapes(service, request)];
-  const replies = outputs.map(([channel]) => `\`${channel}\``).join(' or ');
-  const schemas = outputs.map(([channel, shape]) =>
-    schemaOf(shape, outputs.length === 1 ? {} : { [REPLY_FIELD]: { const: channel } }),
-  );
-  const success =
-    outputs.length === 0
-      ? { 202: { description: 'The request was sent.', content: json(objectOf({})) } }
-      : {
-          200: {
-            description: `The columns of ${replies}.`,
-            content: json(schemas.length === 1 ? schemas[0] : { oneOf: schemas }),
-          },
-        };
+  const { input, output } = schemasOf(service, request);
+  const { summary, result } = wordingOf(service, request);
+  const success = { description: result, content: json(output ?? objectOf({})) };
   const member = {
     name: 'member',
     in: 'query',
     description: 'Sends the request only to this member of the receiving role.',
     schema: { type: 'integer', minimum: 0, maximum: receivers.length - 1 },
   };
-  const operation = {
-    operationId: name,
-    summary: outputs.length === 0 ? `Sends \`${name}\`` : `Sends \`${name}\` and awaits ${replies}`,
+  return {
+    operationId: publicName(request),
+    summary,
     description:
       retryMs === null
         ? 'The gateway sends the request once.'
         : `The gateway sends the request again, with the same id, every ${retryMs} ms.`,
     parameters: [
       ...(receivers.length > 1 ? [member] : []),
-      ...(outputs.length === 0 ? [preferHeader] : []),
+      ...(output === null ? [preferHeader] : []),
       ...(whyNotIdempotent(request) === null ? [idempotencyHeader] : []),
     ],
-    requestBody: { required: true, content: json(schemaOf(inputShape(request))) },
+    requestBody: { required: true, content: json(input) },
     responses: {
-      ...success,
+      [output === null ? 202 : 200]: success,
       ...Object.fromEntries(
         statuses.map((status) => [status, { $ref: `#/components/responses/Error${status}` }]),
       ),
     },
   };
-  if (method === undefined) return operation;
-  const returned = {
-    description: 'What the method returned.',
-    content: json(outputSchema(method)),
-  };
-  return {
-    ...operation,
-    operationId: method.name,
-    summary: `Calls \`${method.name}\` on the instance of a key`,
-    requestBody: { required: true, content: json(inputSchema(method)) },
-    responses: { ...operation.responses, 200: returned },
-  };
 }
 
-/** `more` adds properties to a record. */
-function schemaOf(shape: Shape, more: Readonly<Record<string, Schema>> = {}): Schema {
-  switch (shape.kind) {
-    case 'int': {
-      const { MAX_SAFE_INTEGER: maximum } = Number;
-      return { type: 'integer', format: 'int64', minimum: -maximum, maximum };
-    }
-    case 'id':
-      return { type: 'integer', minimum: 0, maximum: shape.count - 1 };
-    case 'bool':
-      return { type: 'boolean' };
-    case 'string':
-      return { type: 'string' };
-    case 'enum':
-      return { type: 'string', enum: shape.variants };
-    case 'record': {
-      const fields = shape.fields.filter(({ type }) => isVisible(type));
-      return objectOf({
-        ...more,
-        ...Object.fromEntries(fields.map(({ name, type }) => [name, schemaOf(type)])),
-      });
-    }
-    case 'tuple':
-      return tupleOf(shape.items.filter(isVisible).map((item) => schemaOf(item)));
-    case 'list':
-    case 'set':
-      return arrayOf(schemaOf(shape.item));
-    case 'map':
-      return arrayOf(tupleOf([schemaOf(shape.key), schemaOf(shape.value)]));
-    default:
-      return opaque;
+function wordingOf(
+  service: Service,
+  request: RequestChannel,
+): Record<'summary' | 'result', string> {
+  const { name, method } = request;
+  if (method !== undefined) {
+    const summary = `Calls \`${method.name}\` on the instance of a key`;
+    return { summary, result: 'What the method returned.' };
   }
+  const channels = [...outputShapes(service, request).keys()];
+  if (channels.length === 0)
+    return { summary: `Sends \`${name}\``, result: 'The request was sent.' };
+  const replies = channels.map((channel) => `\`${channel}\``).join(' or ');
+  return {
+    summary: `Sends \`${name}\` and awaits ${replies}`,
+    result: `The columns of ${replies}.`,
+  };
 }
 
-function objectOf(properties: Readonly<Record<string, Schema>>): Schema {
-  const required = Object.keys(properties);
-  return { type: 'object', properties, required, additionalProperties: false };
-}
-
-function arrayOf(items: Schema): Schema {
-  return { type: 'array', items };
-}
-
-function tupleOf(prefixItems: readonly Schema[]): Schema {
-  const { length } = prefixItems;
-  return { type: 'array', ...(length > 0 && { prefixItems }), minItems: length, maxItems: length };
-}
-
-function json(schema: Schema | undefined): Schema {
+function json(schema: Schema): Section {
   return { 'application/json': { schema } };
 }
