@@ -12,6 +12,7 @@ import { printProgram } from '../../language/ir/print/program.ts';
 import type { Program } from '../../language/ir/program.ts';
 import type { StepRecord } from '../../language/plan/document.ts';
 import { viewOf } from '../wire/byte-writer.ts';
+import { decodeLives, type Encoded, encodeLives, type Past } from '../wire/earlier-lives.ts';
 import { fileNameOf } from '../wire/identity.ts';
 import { crc32c } from './log/crc32c.ts';
 import type { Disk } from './log/disk.ts';
@@ -27,7 +28,7 @@ const VOUCHED_FILE = 'vouched';
 const VOLUME_SCHEMA = 'compart/node@2';
 
 /** The contents of `node.json`. */
-export interface VolumeRecord {
+export interface VolumeRecord extends Past {
   readonly schema: typeof VOLUME_SCHEMA;
   readonly node: string;
   /** The plan hash. */
@@ -39,10 +40,6 @@ export interface VolumeRecord {
   /** The latest values of `ProcessIdentity.life` and `.incarnation`; -1 before the first start. */
   readonly life: number;
   readonly incarnation: number;
-  /** The latest lives before `life`, oldest first. */
-  readonly earlierLives: readonly number[];
-  /** For each of those lives, the last tick that the next one recovered. */
-  readonly earlierTicks: readonly number[];
   /**
    * True once a majority of the node's peers have recorded `id`, and would thus notice the loss of
    * this folder. It stays false for a node without peers or without durable relations.
@@ -98,12 +95,11 @@ const earlierLivesMax = 100;
  * `tick` is the last tick that was recovered.
  */
 export function withNextLife(record: VolumeRecord, nowMs: number, tick: number): VolumeRecord {
-  const { life, earlierLives, earlierTicks, starts, incarnation } = record;
+  const { life, earlier, starts, incarnation } = record;
   return {
     ...record,
     life: Math.max(life + 1, nowMs),
-    earlierLives: life < 0 ? [] : [...earlierLives, life].slice(-earlierLivesMax),
-    earlierTicks: life < 0 ? [] : [...earlierTicks, tick].slice(-earlierLivesMax),
+    earlier: life < 0 ? [] : [...earlier, { life, tick }].slice(-earlierLivesMax),
     starts: starts + 1,
     incarnation: incarnation + 1,
   };
@@ -132,20 +128,17 @@ export function withOrigin(disk: Disk, record: VolumeRecord, tick: number): Volu
  * number from before them proves nothing.
  */
 export function lacksLife(
-  { life, earlierLives }: Pick<VolumeRecord, 'life' | 'earlierLives'>,
+  { life, earlier }: Pick<VolumeRecord, 'life' | 'earlier'>,
   known: number,
 ): boolean {
+  const earlierLives = earlier.map((each) => each.life);
   const isForgotten = earlierLives.length >= earlierLivesMax && known < Math.min(...earlierLives);
   return known >= 0 && known !== life && !earlierLives.includes(known) && !isForgotten;
 }
 
 /** Returns true if the folder lacks a tick that a peer has heard of from one of its earlier lives. */
-export function lacksTick(
-  { earlierLives, earlierTicks }: Pick<VolumeRecord, 'earlierLives' | 'earlierTicks'>,
-  known: Mark,
-): boolean {
-  const recovered = earlierTicks[earlierLives.indexOf(known.life)];
-  return recovered !== undefined && recovered < known.tick;
+export function lacksTick({ earlier }: Past, known: Mark): boolean {
+  return earlier.some(({ life, tick }) => life === known.life && tick < known.tick);
 }
 
 /**
@@ -162,12 +155,12 @@ export function lastDurableTick(
   if (mark === null && record.starts > 0) {
     return err(`${disk.name}/${MARKS_FILE} is missing or damaged; ${damagedFolderRemedy}`);
   }
-  return ok(Math.max(mark?.tick ?? 0, record.earlierTicks.at(-1) ?? 0));
+  return ok(Math.max(mark?.tick ?? 0, record.earlier.at(-1)?.tick ?? 0));
 }
 
 /** Returns the record of a folder in which no node has started yet. */
 export function newVolume(node: string, plan: string): VolumeRecord {
-  const counters = { starts: 0, life: -1, earlierLives: [], earlierTicks: [], incarnation: -1 };
+  const counters = { starts: 0, life: -1, earlier: [], incarnation: -1 };
   const joining = { hasJoined: false, retired: null, peers: {} };
   return { schema: VOLUME_SCHEMA, node, plan, id: randomUUID(), ...counters, ...joining };
 }
@@ -181,8 +174,9 @@ export function readVolume(disk: Disk): Result<VolumeRecord | null, string> {
   const bytes = disk.read(VOLUME_FILE);
   const body = bytes.subarray(0, Math.max(0, bytes.lastIndexOf(checksumKey)));
   if (body.length > 0 && withChecksum(body).equals(bytes)) {
-    const record: VolumeRecord = JSON.parse(`${body}}`);
-    if (record.schema === VOLUME_SCHEMA) return ok(record);
+    const { earlierLives, earlierTicks, ...record }: Encoded<VolumeRecord> = JSON.parse(`${body}}`);
+    if (record.schema === VOLUME_SCHEMA)
+      return ok({ ...record, earlier: decodeLives(earlierLives, earlierTicks) });
   }
   const problem = 'is damaged, or was written by another version of compart';
   return err(`${disk.name}/${VOLUME_FILE} ${problem}; ${damagedFolderRemedy}`);
@@ -213,7 +207,7 @@ export function writeRecord(disk: Disk, record: VolumeRecord | ProgramRecord): v
 
 /** Returns a record as its file holds it. */
 export function recordBytes(record: VolumeRecord | ProgramRecord): Buffer {
-  const text = JSON.stringify(record, null, 2);
-  if (!('schema' in record)) return Buffer.from(`${text}\n`);
+  if (!('schema' in record)) return Buffer.from(`${JSON.stringify(record, null, 2)}\n`);
+  const text = JSON.stringify(encodeLives(record), null, 2);
   return withChecksum(Buffer.from(text.slice(0, -'\n}'.length)));
 }

@@ -10,6 +10,7 @@
 import { isJsonObject, type JsonObject, parseJson } from '../../base/json-document.ts';
 import type { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
+import { decodeLives, encodeLives, type Past } from './earlier-lives.ts';
 import { WireFault } from './wire-fault.ts';
 
 export const PROTOCOL_VERSION = 3;
@@ -31,15 +32,11 @@ export const TAG = {
 export const CHANNEL_0 = 16;
 
 /** Tells the processes that have run one node apart. */
-export interface ProcessIdentity {
+export interface ProcessIdentity extends Past {
   /** The incarnation of the member, which increases when all of its processes restart together. */
   readonly incarnation: number;
   /** Increases whenever this node restarts, even if it does so alone. */
   readonly life: number;
-  /** The latest lives that the node's folder had before. An old copy lacks some. */
-  readonly earlierLives: readonly number[];
-  /** For each of those lives, the last tick that the folder has kept. */
-  readonly earlierTicks: readonly number[];
   /** The id of the node's folder. */
   readonly volume: string;
   /** True if the node may restart without the rest of its member. */
@@ -110,8 +107,13 @@ export interface Refused {
 
 export function writeJsonFrame(to: ByteWriter, tag: number, body: Hello | Welcome | Refused): void {
   const start = to.beginFrame(tag);
-  to.raw(Buffer.from(JSON.stringify(body)));
+  to.raw(Buffer.from(JSON.stringify(encoded(body))));
   to.endFrame(start, 0xffff);
+}
+
+function encoded(body: Hello | Welcome | Refused): object {
+  if ('from' in body && 'earlier' in body.from) return { ...body, from: encodeLives(body.from) };
+  return 'earlier' in body ? encodeLives(body) : body;
 }
 
 /**
@@ -175,8 +177,7 @@ export function readRefused(payload: ByteReader): Refused {
 function processOf(body: JsonObject): ProcessIdentity {
   const { restartsAlone } = body;
   return {
-    earlierLives: integersField(body, 'earlierLives'),
-    earlierTicks: integersField(body, 'earlierTicks'),
+    earlier: decodeLives(integersField(body, 'earlierLives'), integersField(body, 'earlierTicks')),
     incarnation: naturalField(body, 'incarnation'),
     life: naturalField(body, 'life'),
     volume: stringField(body, 'volume'),

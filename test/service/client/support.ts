@@ -163,8 +163,7 @@ export class ScriptedNodes {
         incarnation: 0,
         life: 1,
         volume: '',
-        earlierLives: [],
-        earlierTicks: [],
+        earlier: [],
         restartsAlone: false,
         received: 0,
       });

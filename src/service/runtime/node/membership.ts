@@ -95,9 +95,9 @@ export class Membership {
   /** What this process tells its peers about itself. */
   get self(): ProcessIdentity {
     const { volume, restartsAlone } = this.#options;
-    const { id, life, earlierLives, earlierTicks } = volume.read();
+    const { id, life, earlier } = volume.read();
     const incarnation = this.#incarnation;
-    return { incarnation, life, earlierLives, earlierTicks, volume: id, restartsAlone };
+    return { incarnation, life, earlier, volume: id, restartsAlone };
   }
 
   /** True once all processes of the member have agreed on this incarnation. */

@@ -13,8 +13,7 @@ export function openMembership(life: number): InboundOptions['membership'] {
     self: {
       incarnation: 0,
       life,
-      earlierLives: [],
-      earlierTicks: [],
+      earlier: [],
       volume: 'volume',
       restartsAlone: false,
     },
