@@ -20,7 +20,9 @@ export type FaultKind =
   /** An expression failed, for example by division by zero. */
   | 'expression'
   /** An external function threw, returned an invalid value, or is not bound. */
-  | 'function';
+  | 'function'
+  /** The state of a replica differs from that of the others. */
+  | 'replica-diverged';
 
 export interface RuntimeFault {
   readonly kind: FaultKind;
@@ -62,13 +64,13 @@ export function asUndefined(thrown: unknown): EvaluationAbort {
   throw thrown;
 }
 
-export const divergenceMessage =
+const divergenceMessage =
   'this replica has diverged from the others, and is fenced; see docs/reference/classes.md, "Divergence"';
 
 /** Describes a message on the channel that `isFaultChannel` selects. */
-export function commandFault(clause: string, [cause]: Fact): RuntimeFault {
+export function commandFault(clause: string | null, [cause]: Fact): RuntimeFault {
   if (cause === divergenceCause) {
-    return { kind: 'function', message: divergenceMessage, clause: null, node: null };
+    return { kind: 'replica-diverged', message: divergenceMessage, clause: null, node: null };
   }
   return {
     kind: 'expression',

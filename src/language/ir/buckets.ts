@@ -10,6 +10,11 @@ export const bucketCount = 256;
 export const OPERATOR = 'compart_operator';
 export const READER = 'compart_reader';
 
+/** An operator's messages are rare, may be large, and are hidden from applications. */
+export function isOperator(role: string): boolean {
+  return role === OPERATOR;
+}
+
 /** The buckets from `lo` to below `hi`. */
 export interface BucketRange {
   readonly lo: number;

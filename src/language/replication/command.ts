@@ -7,7 +7,7 @@
  */
 
 import { at } from '../../base/assert.ts';
-import { OPERATOR } from '../ir/buckets.ts';
+import { isOperator } from '../ir/buckets.ts';
 import { binary, call, is } from '../ir/build.ts';
 import type { Literal } from '../ir/clause.ts';
 import { type Expression, int } from '../ir/expression.ts';
@@ -30,7 +30,7 @@ export interface CommandLayout {
 
 /** The operator's commands are wide and rare. They share one field, so that the others stay short. */
 export function commandLayout(channels: readonly Channel[]): CommandLayout {
-  const rare = channels.filter(({ from }) => from === OPERATOR);
+  const rare = channels.filter(({ from }) => isOperator(from));
   if (rare.length === 0) return flatLayout(channels);
   const inner = flatLayout(rare);
   const field = [{ name: 'command', type: inner.type }];

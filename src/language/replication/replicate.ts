@@ -8,7 +8,7 @@
 
 import { defined } from '../../base/assert.ts';
 import { claimName } from '../../base/unused-name.ts';
-import { OPERATOR } from '../ir/buckets.ts';
+import { isOperator } from '../ir/buckets.ts';
 import { binary, call, holds, is, lacks, now, send, unreliable } from '../ir/build.ts';
 import type { Clause } from '../ir/clause.ts';
 import type { ServiceDesign } from '../ir/design.ts';
@@ -79,7 +79,7 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     expansion.readInstead(role, channel.name, relation);
     events.add(relation);
     // The fast path ends at the relation of an order, so that must remain.
-    if (channel.from !== OPERATOR) expansion.aliases.add(relation);
+    if (!isOperator(channel.from)) expansion.aliases.add(relation);
     return { channel, relation };
   });
 

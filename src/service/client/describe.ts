@@ -1,5 +1,5 @@
 import { clientFacingNodes, type Topology, wireTopology } from '../../engine/exec/topology.ts';
-import { type MovableRole, OPERATOR } from '../../language/ir/buckets.ts';
+import { isOperator, type MovableRole } from '../../language/ir/buckets.ts';
 import { type Atom, presentAtoms } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
 import {
@@ -213,7 +213,7 @@ function requestOf(
   if (commands.length > 0) {
     until = commands.map((command) => completionOf(program, command.until, { me: client, id }));
   } else if (historyCompletions.length > 0) until = historyCompletions;
-  else if (id !== null && channel.from !== OPERATOR)
+  else if (id !== null && !isOperator(channel.from))
     until = derivedReplies(flowsOf(program, channel.name), channel, id, replies);
   const distinct = new Map(until.map((completion) => [JSON.stringify(completion), completion]));
   // Only the request id lets a program recognize a copy, and lets a client ignore its reply.

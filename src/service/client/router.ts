@@ -8,7 +8,7 @@
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import { compilePartitionKey } from '../../engine/exec/topology.ts';
 import type { Fact } from '../../engine/exec/value.ts';
-import { bucketCount, OPERATOR } from '../../language/ir/buckets.ts';
+import { bucketCount, isOperator } from '../../language/ir/buckets.ts';
 import { int } from '../../language/ir/expression.ts';
 import type { ClientRange } from '../wire/identity.ts';
 import type { Contact, GroupInterface, Listing } from './catalog.ts';
@@ -244,8 +244,8 @@ export function asOneNode(service: Service): Service {
   return {
     ...service,
     nodes: [{ name, role: name, member: 0 }],
-    requests: service.requests.filter(({ role }) => role !== OPERATOR).map(routed),
-    replies: service.replies.filter(({ role }) => role !== OPERATOR),
+    requests: service.requests.filter(({ role }) => !isOperator(role)).map(routed),
+    replies: service.replies.filter(({ role }) => !isOperator(role)),
     ...(sessions && { sessions }),
   };
 }

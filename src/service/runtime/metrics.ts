@@ -6,7 +6,7 @@ import { Counter, exponentialBuckets, Gauge, Histogram, Registry } from 'prom-cl
 import type { Credentials } from '../wire/identity.ts';
 import type { Counters, NodeStatus, Timings } from './status.ts';
 
-type Total = Exclude<keyof Counters, 'refused' | 'lastFault'>;
+type Total = Exclude<keyof Counters, 'refused' | 'lastFault' | 'hasDiverged'>;
 
 /** The name, without `compart_` and `_total`, and the help text of each counter. */
 const totals: Readonly<Record<Total, readonly [string, string]>> = {

@@ -30,6 +30,8 @@ export interface Counters {
   faults: number;
   /** Describes the latest of them, or null. */
   lastFault: string | null;
+  /** Present once the replica has found that its state differs from that of the others. */
+  hasDiverged?: true;
   ticks: number;
   /** Groups of queued inputs that were evaluated together. */
   batches: number;

@@ -210,8 +210,7 @@ export class Node {
       links: this.#links,
       clients: this.#inbound,
       toSelf: (channel, fact, clause) => {
-        if (faultChannels.has(channel))
-          reportFault(this.#options, this.#describe(commandFault(clause, fact)));
+        if (faultChannels.has(channel)) this.#reportCommandFault(commandFault(clause, fact));
         else onMessage(channel, fact);
       },
       onFault: (message) => {
@@ -548,6 +547,11 @@ export class Node {
     // A fault without any input would recur after a restart.
     if (this.#hasEvaluatedInput && this.#survive(text)) this.abort('recoverable', text);
     else this.abort(fault.kind === 'tick-limit' ? 'limit' : 'program', text);
+  }
+
+  #reportCommandFault(fault: RuntimeFault): void {
+    if (fault.kind === 'replica-diverged') this.#options.counters.hasDiverged = true;
+    reportFault(this.#options, this.#describe(fault));
   }
 
   /** Reports a fault of the program. Returns false if the node must stop because of it. */

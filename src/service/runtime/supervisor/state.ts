@@ -27,6 +27,8 @@ export interface NodeView {
 export interface SurvivedFaults {
   readonly count: number;
   readonly latest: string;
+  /** True if the process that had the latest fault has diverged from the other replicas. */
+  readonly hasDiverged: boolean;
 }
 
 /** The mutable state of a node, across all processes that run it. */

@@ -9,7 +9,6 @@ import { defined } from '../../../base/assert.ts';
 import { counted } from '../../../base/counted.ts';
 import type { RoleSource } from '../../../engine/exec/codegen/compile-kernel.ts';
 import { roleSource } from '../../../engine/exec/compile.ts';
-import { divergenceMessage } from '../../../engine/exec/fault.ts';
 import { memberCount, type Topology, wireTopology } from '../../../engine/exec/topology.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { roleNamed } from '../../../language/ir/schema.ts';
@@ -398,13 +397,14 @@ export class Supervisor {
   }
 
   #handleStatus(record: NodeRecord, status: ProcessStatus): void {
-    const { faults, lastFault, flushes } = status.counters;
+    const { faults, lastFault, flushes, hasDiverged = false } = status.counters;
     if (lastFault !== null) {
       // A process counts from 0, but the record spans all processes of the node.
       const reported = record.status?.counters.faults ?? 0;
-      const hasDiverged = faults > reported && lastFault.startsWith(divergenceMessage);
-      if (reported === 0 || hasDiverged) this.#emit('fault', record, lastFault);
-      record.faults = { count: (record.faults?.count ?? 0) + faults - reported, latest: lastFault };
+      const hasJustDiverged = hasDiverged && !record.status?.counters.hasDiverged;
+      if (reported === 0 || hasJustDiverged) this.#emit('fault', record, lastFault);
+      const count = (record.faults?.count ?? 0) + faults - reported;
+      record.faults = { count, latest: lastFault, hasDiverged };
     }
     record.status = status;
     record.wasReady ||= status.connected && status.waitsFor === null;

@@ -16,7 +16,7 @@ import {
   type TopologyNode,
 } from '../../../engine/exec/topology.ts';
 import type { Fact } from '../../../engine/exec/value.ts';
-import { OPERATOR, READER } from '../../../language/ir/buckets.ts';
+import { isOperator, READER } from '../../../language/ir/buckets.ts';
 import type { ByteReader } from '../../wire/byte-reader.ts';
 import { ByteWriter } from '../../wire/byte-writer.ts';
 import { FrameReader } from '../../wire/frame-reader.ts';
@@ -352,7 +352,7 @@ export class InboundConnections {
     const { peer } = connection;
     const { isSwamped, counters, onMessage, onRequest } = this.#options;
     // An operator limits its own traffic, and must get through to an overloaded group.
-    if (info.channel.from === OPERATOR) onMessage(name, fact);
+    if (isOperator(info.channel.from)) onMessage(name, fact);
     else if (peer.kind !== 'node') onRequest(name, fact, bytes);
     else if (!info.sequenced && isSwamped?.(peer.sender.node)) counters.dropped += 1;
     else onMessage(name, fact);
@@ -464,9 +464,9 @@ export class InboundConnections {
     connection.permissions = clientPermissions(topology, codecs, from, identity);
     connection.peer = { kind: 'client', port };
     // An operator carries stored facts, which can be larger than any request.
-    const isOperator = from.role === OPERATOR;
-    connection.frames.bytesMax = isOperator ? limits.frameBytesMax : requestBytesMax;
-    connection.frames.joinedBytesMax = isOperator ? messageBytesMax : requestBytesMax;
+    const carriesFacts = isOperator(from.role);
+    connection.frames.bytesMax = carriesFacts ? limits.frameBytesMax : requestBytesMax;
+    connection.frames.joinedBytesMax = carriesFacts ? messageBytesMax : requestBytesMax;
     this.#welcome(connection, 0);
     return null;
   }

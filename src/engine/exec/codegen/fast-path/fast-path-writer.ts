@@ -13,7 +13,7 @@
  */
 
 import { defined } from '../../../../base/assert.ts';
-import { OPERATOR } from '../../../../language/ir/buckets.ts';
+import { isOperator } from '../../../../language/ir/buckets.ts';
 import { printClause } from '../../../../language/ir/print/clause.ts';
 import {
   type AbsentGoal,
@@ -268,7 +268,7 @@ export class FastPathWriter {
   #setLocalFact(slot: number, values: readonly string[]): Lines {
     // An operator's orders are rare. With their clauses, V8 would find the function too large to optimize.
     const columns = this.#context.plan.layout.columns[slot] ?? [];
-    if (columns.some(({ type }) => type.kind === 'id' && type.role === OPERATOR)) return [bailOut];
+    if (columns.some(({ type }) => type.kind === 'id' && isOperator(type.role))) return [bailOut];
     return this.#locals.set(this.#variablesOf(slot), values);
   }
 

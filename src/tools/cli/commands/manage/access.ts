@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
-import { OPERATOR } from '../../../../language/ir/buckets.ts';
+import { isOperator } from '../../../../language/ir/buckets.ts';
 import { contactsIn, openDirectory } from '../../../../service/client/connect.ts';
 import { ClientError } from '../../../../service/client/errors.ts';
 import { Admin } from '../../../../service/manage/admin.ts';
@@ -80,7 +80,7 @@ function credentialsOf({ folder, credentials: given }: AccessFlags): Credentials
   try {
     const credentials = readCredentials(own, Date.now());
     createSecureContext(credentials);
-    if (clientRanges(credentials).some(({ role }) => role === OPERATOR)) return credentials;
+    if (clientRanges(credentials).some(({ role }) => isOperator(role))) return credentials;
   } catch (thrown) {
     const { code, message } = thrown as NodeJS.ErrnoException;
     if (code !== 'ENOENT')

@@ -5,7 +5,6 @@ import { sum } from '../../../../base/collections.ts';
 import { counted } from '../../../../base/counted.ts';
 import { rate } from '../../../../base/figures.ts';
 import { jsonText } from '../../../../base/json-document.ts';
-import { divergenceMessage } from '../../../../engine/exec/fault.ts';
 import type { DeploymentEvent } from '../../../../service/runtime/supervisor/deployment-options.ts';
 import type { NodeView } from '../../../../service/runtime/supervisor/state.ts';
 import type { Running } from '../../../../service/runtime/supervisor/supervisor.ts';
@@ -48,9 +47,7 @@ export class RunView {
     const { nodes } = this.#supervisor;
     const { before, now, seconds } = this.#nextInterval();
     const up = nodes.filter(({ phase }) => phase === 'up').length;
-    const diverged = nodes.filter(({ faults }) =>
-      faults?.latest.startsWith(divergenceMessage),
-    ).length;
+    const diverged = nodes.filter(({ faults }) => faults?.hasDiverged).length;
     const messages =
       sum(nodes.map((_, at) => growth(before.received[at], now.received[at]))) / seconds;
     const queued = sum(nodes.map(({ status }) => status?.queued ?? 0));
