@@ -115,22 +115,27 @@ function limitsOf(program: Program, role: Role, limits: ExecLimits): ExecLimits 
   return isDeployed ? { ...limits, onFault: 'reject' } : limits;
 }
 
-function gateCode(program: Program, role: Role, { slotOf }: Layout): NodeCode['gate'] {
+function gateCode(program: Program, role: Role, layout: Layout): NodeCode['gate'] {
   const { rejected, next } = defined(gateOf(program, role), 'only a role with a gate looks ahead');
-  const slot = (name: string): number => defined(slotOf.get(name), 'a gate has relations');
-  return { rejected: slot(rejected), next: next === null ? null : slot(next) };
+  return {
+    rejected: slotNamed(layout, rejected),
+    next: next === null ? null : slotNamed(layout, next),
+  };
 }
 
-function rejectionCode(role: Role, { slotOf }: Layout): RejectionCode {
+function rejectionCode(role: Role, layout: Layout): RejectionCode {
   const ports = defined(rejectionPortsOf(role), 'only a replica rejects commands');
-  const slot = (name: string): number => defined(slotOf.get(name), 'a port is a relation');
   return {
-    rejected: slot(ports.rejected),
-    next: slot(ports.next),
-    executed: slot(ports.executed),
-    serving: slot(ports.serving),
+    rejected: slotNamed(layout, ports.rejected),
+    next: slotNamed(layout, ports.next),
+    executed: slotNamed(layout, ports.executed),
+    serving: slotNamed(layout, ports.serving),
     clauses: new Set(ports.clauses.map(({ id }) => id)),
   };
+}
+
+function slotNamed({ slotOf }: Layout, relation: string): number {
+  return defined(slotOf.get(relation), 'a relation has a slot');
 }
 
 function latchedCode(
@@ -142,7 +147,7 @@ function latchedCode(
   const special = options.measure ? null : withoutLatchGuards(role);
   if (special === null) return null;
   return {
-    slots: special.latches.map((name) => defined(layout.slotOf.get(name), 'a latch is a relation')),
+    slots: special.latches.map((name) => slotNamed(layout, name)),
     compile: () =>
       compileRole(program, special.role, { ...options, source: options.source?.latched }),
   };

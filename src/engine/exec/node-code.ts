@@ -16,8 +16,7 @@ export interface InitialCode {
 }
 
 /** The slots of the relations in `RejectionPorts`, and the ids of its clauses. */
-export interface RejectionCode {
-  readonly rejected: number;
+export interface RejectionCode extends HostGate<number> {
   readonly next: number;
   readonly executed: number;
   readonly serving: number;

@@ -70,13 +70,11 @@ export class InputLog {
     for (const message of this.#inbox(node).splice(0)) message.loss = { at: now, reason: 'unread' };
   }
 
-  /** Records a run-time fault. `inputs` started the reaction that failed. */
-  fail(node: string, now: number, inputs: readonly NodeInput[], fault: string): void {
+  /** Records a run-time fault. `unread` are the inputs that no logged tick has read. */
+  fail(node: string, now: number, unread: readonly NodeInput[], fault: string): void {
     const log = this.processes.get(node);
     if (log !== undefined) log.fault = fault;
-    // If a later tick has failed, the first one has read the messages.
-    if (log?.ticks.some((tick) => tick.inputs === inputs)) return;
-    for (const message of this.#take(node, inputs))
+    for (const message of this.#take(node, unread))
       message.loss = { at: now, reason: 'failed', fault };
   }
 

@@ -98,8 +98,8 @@ export class Simulator {
   readonly cluster: Cluster;
   readonly clients: Clients;
   readonly trace: Trace;
-  /** By clause: why it has made replicas reject a command. */
-  readonly commandFaults: Map<string, RuntimeFault> = new Map();
+  /** By clause: why it has made replicas reject a command. Null stands for no clause. */
+  readonly commandFaults: Map<string | null, RuntimeFault> = new Map();
   readonly #options: SimulatorOptions;
   readonly #observer: SimulatorObserver;
   readonly #events = new EventQueue();
@@ -290,16 +290,17 @@ export class Simulator {
   #run(index: number, inputs: readonly NodeInput[]): void {
     const reaction = this.#react(index, inputs, null);
     this.#chainTicks += Math.max(0, reaction.ticks - shortChainTicks);
-    if (reaction.fault !== null) this.#fail(index, inputs, reaction.fault);
+    const unread = reaction.ticks === 0 ? inputs : [];
+    if (reaction.fault !== null) this.#fail(index, unread, reaction.fault);
     else {
       this.#armExpiries(index, reaction.armed);
       this.#observer.onSettled?.(this.cluster.process(index), inputs);
     }
   }
 
-  #fail(index: number, inputs: readonly NodeInput[], fault: RuntimeFault): void {
+  #fail(index: number, unread: readonly NodeInput[], fault: RuntimeFault): void {
     this.#fault = fault;
-    this.#observer.log?.fail(this.cluster.process(index).name, this.now, inputs, fault.message);
+    this.#observer.log?.fail(this.cluster.process(index).name, this.now, unread, fault.message);
   }
 
   /** Ticks the process. The observer sees each tick before the messages that it sends. */
@@ -313,7 +314,7 @@ export class Simulator {
       onTick: ({ sent, skipped, rejected }) => {
         this.#counters.ticks += 1;
         for (const fault of skipped) this.#observer.onSkip?.({ ...fault, node: process.name });
-        if (rejected?.clause) this.#noteRejection(rejected.clause, [rejected.message]);
+        if (rejected !== null) this.#noteRejection(rejected.clause, [rejected.message]);
         this.#observer.log?.tick(process.name, this.now, unread, sent);
         unread = [];
         this.#observer.onTick(process, machine);
@@ -334,7 +335,7 @@ export class Simulator {
     }
   }
 
-  #noteRejection(clause: string, cause: Fact): void {
+  #noteRejection(clause: string | null, cause: Fact): void {
     this.commandFaults.set(clause, commandFault(clause, cause));
   }
 

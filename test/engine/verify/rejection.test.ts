@@ -77,6 +77,37 @@ describe.each(Object.entries(faults))(`after a fault in %s (seed ${seed})`, (_, 
   });
 });
 
+test('a rejection has a cause even if no clause is to blame', () => {
+  // The host blames only clauses that write to memory, and this replica merges on its disk.
+  const text = `
+    lattice Same(a: int, b: int) = if a == b then a else a / 0
+    role client external
+    role replica sequential {
+      relation replica_rejected(slot: int)
+      relation replica_next(slot: int)
+      relation replica_executed(slot: int)
+      relation replica_serving()
+      relation replica_restore()
+      init replica_rejected(-1)
+      init replica_next(0)
+      persist replica_next
+      durable relation cell(v: Same)
+      init cell(0)
+      persist cell
+      cell(1) :+ add(_, _), !replica_rejected(0)
+      done@c(id) :~ add(c, id), cell(_)
+    }
+    channel add(c: client, id: int): client -> replica
+    channel done(id: int): replica -> client
+    workload { issue add(me, id) to replica until done(id) }`;
+  const { program } = checkedOf({ name: 'replica.ir', text });
+  const { fault, commandFaults } = simulate(program, { ...defaultSimulationOptions, commands: 1 });
+  expect(fault).toBeNull();
+  expect(commandFaults).toMatchObject([
+    { clause: null, message: 'division by zero, so the command was rejected' },
+  ]);
+});
+
 test('the explanation of a rejection names the failed merge', async () => {
   const run = await watch(counter(faults['a late merge']), { seed, commands: 8 });
   const { steps } = valueIn(run.why('session_error(_, "fault")'));

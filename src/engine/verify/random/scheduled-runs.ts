@@ -22,6 +22,7 @@ import type { CrashTarget } from '../model/crash.ts';
 import { makeEngine } from '../model/engine.ts';
 import { faultAssignments } from '../model/faults.ts';
 import { runsOf, startingRuns } from '../model/local-runs.ts';
+import type { LocalRun } from '../model/local-steps.ts';
 import { type Scope, scopeOfPlan } from '../model/scope.ts';
 import { System } from '../model/system.ts';
 import { trailOf } from '../model/trail.ts';
@@ -150,6 +151,8 @@ class Round {
   readonly #restarts: readonly CrashTarget[];
   readonly #invariants: InvariantChecker | null;
   #hasInvestigated = false;
+  /** True once the start, which all runs share, is known to skip no fault. */
+  #startsCleanly = false;
   /** The work spent on eventual properties, which is not taken from the budgets of the round. */
   #eventualWork = 0;
 
@@ -290,20 +293,25 @@ class Round {
   #skippedFault(run: ScheduledRun): Defect | null {
     const { plan } = this.#systems;
     if (plan.skipped.size === 0) return null;
-    const steps = mapSteps(run.start, run.transitions, (before, step) =>
-      runsOf(plan, before, step),
-    );
-    for (const [count, runs] of [startingRuns(plan), ...steps].entries()) {
+    const defectIn = (runs: readonly LocalRun[], steps: number): Defect | null => {
       for (const { process, local, batch } of runs) {
         const { skipped } = plan.advance(process, local, batch);
         if (skipped === undefined) continue;
-        const transitions = run.transitions.slice(0, count);
-        return {
-          what: 'fault',
-          claim: `A process faults: ${skipped}.`,
-          run: { ...run, transitions },
-        };
+        const claim = `A process faults: ${skipped}.`;
+        const transitions = run.transitions.slice(0, steps);
+        return { what: 'fault', claim, run: { ...run, transitions } };
       }
+      return null;
+    };
+    const atStart = this.#startsCleanly ? null : defectIn(startingRuns(plan), 0);
+    if (atStart !== null) return atStart;
+    this.#startsCleanly = true;
+    const steps = mapSteps(run.start, run.transitions, (before, step) =>
+      runsOf(plan, before, step),
+    );
+    for (const [index, runs] of steps.entries()) {
+      const defect = defectIn(runs, index + 1);
+      if (defect !== null) return defect;
     }
     return null;
   }

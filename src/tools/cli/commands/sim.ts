@@ -190,7 +190,8 @@ function printRun(
     const events = flags.events ? result.lastEvents.map(print) : [];
     const { workload } = program;
     const history = flags.history ? result.history.map((each) => historyLine(program, each)) : [];
-    const places = clausePlaces(texts);
+    const hasFaults = result.fault !== null || result.commandFaults.length > 0;
+    const places = hasFaults ? clausePlaces(texts) : {};
     const dropped = droppedInvariants(texts.original.program, program);
     const view = { dropped, places, file, result, faults, workload, trace, events, history };
     const reports = provenance.map((each) =>
