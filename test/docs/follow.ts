@@ -6,7 +6,6 @@ import { appendFileSync, readFileSync, symlinkSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, onTestFinished } from 'vitest';
-import { defined } from '../../src/base/assert.ts';
 import { freePort } from '../service/client/deployment.ts';
 import { compiledPath } from '../support/compiled.ts';
 import { root } from '../support/files.ts';
@@ -61,10 +60,10 @@ function startShell(): (command: string) => Promise<{ status: number; output: st
   const shell = spawn('bash', { detached: true, stdio: ['pipe', 'pipe', 'inherit'] });
   const closed = once(shell, 'close');
   const lines = createInterface(shell.stdout)[Symbol.asyncIterator]();
-  shell.stdin.write("trap 'wait; exit' TERM\n");
+  // The shell leads its own process group. It stops that group even if the test's process dies.
+  shell.stdin.write(`trap 'trap "" TERM; kill 0; wait' EXIT\n`);
   onTestFinished(async () => {
-    process.kill(-defined(shell.pid, 'bash has started'), 'SIGTERM');
-    shell.stdin.destroy();
+    shell.kill();
     await closed;
   });
   const marker = 'the command ended with ';
