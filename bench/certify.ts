@@ -1,6 +1,6 @@
 /**
- * Attacks the certificate checker with edited plans and random programs (docs/explanations/testing.md#fuzzing).
- * It prints each failure, and then exits with status 1.
+ * Attacks the certificate checker with edited plans and random programs
+ * (docs/explanations/testing.md#fuzzing). It prints each failure, and then exits with status 1.
  *
  *     node --import tsx bench/certify.ts [RULE ..] [--edits N] [--programs N] [--survivors]
  *

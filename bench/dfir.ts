@@ -1,6 +1,7 @@
 /**
- * Measures both engines side by side, by the method of `optimize bench` (docs/explanations/bench.md). Each
- * program or plan runs once on each engine, and the two take turns under load.
+ * Measures both engines side by side, by the method of `optimize bench`
+ * (docs/explanations/bench.md). Each program or plan runs once on each engine, and the two take
+ * turns under load.
  *
  *     npx tsx bench/dfir.ts PROGRAM|PLAN... [--rounds 8] [--seconds 2] [--warmup 20]
  */

@@ -1,6 +1,7 @@
 /**
- * Fuzzes the rules with random programs, plans and schedules (docs/explanations/testing.md#fuzzing). It counts
- * the checked schedules per rule, and prints every violation on a shrunk program.
+ * Fuzzes the rules with random programs, plans and schedules
+ * (docs/explanations/testing.md#fuzzing). It counts the checked schedules per rule, and prints
+ * every violation on a shrunk program.
  *
  *     node --import tsx bench/fuzz.ts [--seconds N] [--seed S] [--rule NAME] [--json]
  *     node --import tsx bench/fuzz.ts --seed S --number N

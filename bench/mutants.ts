@@ -1,8 +1,8 @@
 /**
  * Reports which mutants are caught: rules without one of their conditions, and plans with an
- * injected bug (docs/explanations/testing.md#fuzzing). The `verdict` column is the result of the exhaustive
- * search, and `schedules` shows whether random schedules catch the mutant too. `--random` also
- * drops conditions on random programs, which takes minutes.
+ * injected bug (docs/explanations/testing.md#fuzzing). The `verdict` column is the result of the
+ * exhaustive search, and `schedules` shows whether random schedules catch the mutant too.
+ * `--random` also drops conditions on random programs, which takes minutes.
  *
  *     node --import tsx bench/mutants.ts [RULE ..] [--random] [--json]
  */

@@ -1,4 +1,6 @@
-/** The plot at the top of `docs/results.md`: the measured gain of each plan against its prediction. */
+/**
+ * The plot at the top of `docs/results.md`: the measured gain of each plan against its prediction.
+ */
 
 import * as Plot from '@observablehq/plot';
 import { parseHTML } from 'linkedom';

@@ -5,7 +5,7 @@ import type { FaultName } from '../../src/engine/sim/faults.ts';
 import { checkLinearizable } from '../../src/engine/verify/history/linearizability.ts';
 import { checkSimulatedHistory } from '../../src/engine/verify/random/observed-history.ts';
 import { shipped, shippedNames } from '../support/protocols.ts';
-import { soak } from '../support/tiers.ts';
+import { soak, soakUnless } from '../support/tiers.ts';
 import { operationsOf, watch } from '../support/watch.ts';
 
 const network: readonly FaultName[] = ['loss', 'duplicate', 'reorder'];
@@ -40,19 +40,22 @@ test('every protocol listed here is shipped', () => {
   expect(names).toHaveLength(Object.keys(toleratedFaults).length);
 });
 
-test.each(names)('%s answers every command in a run without faults', (name) => {
-  const program = shipped(name);
-  for (const seed of seeds) {
-    const run = watch(program, { seed, commands: 60 });
-    expect({ seed, fault: run.fault, stop: run.stop, violated: run.violated }).toEqual({
-      seed,
-      fault: null,
-      stop: 'done',
-      violated: [],
-    });
-    expect(run.figures.answered).toBe(60);
-  }
-});
+for (const name of names) {
+  const tier = soakUnless(name !== '2pc-replicated');
+  test(`${name} answers every command in a run without faults`, tier, () => {
+    const program = shipped(name);
+    for (const seed of seeds) {
+      const run = watch(program, { seed, commands: 60 });
+      expect({ seed, fault: run.fault, stop: run.stop, violated: run.violated }).toEqual({
+        seed,
+        fault: null,
+        stop: 'done',
+        violated: [],
+      });
+      expect(run.figures.answered).toBe(60);
+    }
+  });
+}
 
 test.each(names)('%s answers every command under the faults that it tolerates', soak, (name) => {
   const program = shipped(name);

@@ -1,6 +1,6 @@
 /**
- * A tick as a pure function of a process's state and inbox (docs/reference/language.md#semantics). It wraps
- * the in-place evaluator of machine.ts.
+ * A tick as a pure function of a process's state and inbox (docs/reference/language.md#semantics).
+ * It wraps the in-place evaluator of machine.ts.
  *
  * After a tick, the disk holds the facts that each durable relation carries into the next one, and
  * `stable r` reads those. A durable relation that no clause carries writes the facts that the tick

@@ -1,4 +1,7 @@
-/** The answer to `--why` or `--why-not`: an acyclic graph of steps (docs/reference/tools.md#provenance). */
+/**
+ * The answer to `--why` or `--why-not`: an acyclic graph of steps
+ * (docs/reference/tools.md#provenance).
+ */
 
 import type { Fact } from '../exec/value.ts';
 

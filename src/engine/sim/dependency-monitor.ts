@@ -1,9 +1,9 @@
 /**
  * Checks declared keys and functional dependencies during a run, in the sense in which the
- * optimizer assumes them (docs/reference/language.md#what-a-declaration-means). A dependency of a relation
- * constrains the facts that one process holds in one tick. Any other constrains the whole run: all
- * messages of a channel, all rows of a static table, and all calls of an `extern` function.
- * A channel within a family is checked for each group separately.
+ * optimizer assumes them (docs/reference/language.md#what-a-declaration-means). A dependency of a
+ * relation constrains the facts that one process holds in one tick. Any other constrains the whole
+ * run: all messages of a channel, all rows of a static table, and all calls of an `extern`
+ * function. A channel within a family is checked for each group separately.
  */
 
 import { defined } from '../../base/assert.ts';

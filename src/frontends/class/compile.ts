@@ -1,4 +1,7 @@
-/** Turns a TypeScript file whose default export is a class into a program (docs/reference/classes.md). */
+/**
+ * Turns a TypeScript file whose default export is a class into a program
+ * (docs/reference/classes.md).
+ */
 
 import { dirname, join, relative, resolve } from 'node:path';
 import { defined } from '../../base/assert.ts';

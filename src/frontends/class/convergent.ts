@@ -1,4 +1,7 @@
-/** Serves a class without coordination, if `lift` can prove that (docs/reference/requirements.md#consistency). */
+/**
+ * Serves a class without coordination, if `lift` can prove that
+ * (docs/reference/requirements.md#consistency).
+ */
 
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';

@@ -1,6 +1,6 @@
 /**
- * Finds the event relations of a role, which can hold only in a tick with input (docs/reference/language.md,
- * "Semantics").
+ * Finds the event relations of a role, which can hold only in a tick with input
+ * (docs/reference/language.md, "Semantics").
  *
  * Channels, timers and expiries are events. So is a relation that is not carried, has no initial
  * facts, and whose `:-` clauses each require an event. A send clause that reads an event sends in

@@ -1,6 +1,7 @@
 /**
- * Finds the channels that the expansion of `once` adds for clients (docs/reference/language.md#once). They
- * are known by their names, so that the text of a plan needs no further declaration.
+ * Finds the channels that the expansion of `once` adds for clients
+ * (docs/reference/language.md#once). They are known by their names, so that the text of a plan
+ * needs no further declaration.
  */
 
 import type { Channel, Program } from './program.ts';

@@ -36,6 +36,7 @@ const role = z.object({
   clauses: texts,
   utilization: amount.exactOptional(),
   messages: amount.exactOptional(),
+  inputsAtOnce: amount.exactOptional(),
 });
 
 const summary = z.object({

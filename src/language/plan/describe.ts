@@ -18,7 +18,7 @@ import type {
 } from './document.ts';
 
 /** The fields of a `PlanRole` that follow from the program alone. */
-export type RoleDescription = Omit<PlanRole, 'by' | 'utilization' | 'messages'>;
+export type RoleDescription = Omit<PlanRole, 'by' | 'utilization' | 'messages' | 'inputsAtOnce'>;
 
 /** Describes every role except the clients. */
 export function describeRoles(program: Program): readonly RoleDescription[] {

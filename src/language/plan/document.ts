@@ -301,6 +301,8 @@ export interface PlanRole {
   readonly utilization?: number;
   /** The messages per command that the role's busiest process exchanges with other processes. */
   readonly messages?: number;
+  /** The messages that wait for that process when it wakes up, if the cost model counts them. */
+  readonly inputsAtOnce?: number;
 }
 
 export interface PlanChannel {

@@ -41,7 +41,7 @@ export function actionOf(plan: PlanDocument, index: number): string {
   const isAdded = role !== undefined && role.origin === role.name && !known.has(role.name);
   if (role === undefined || before === undefined || isAdded) {
     const namesRole = [at, ...known.keys()].some((name) => summary.includes(`\`${name}\``));
-    const subject = namesRole ? 'This step' : `\`${at}\` now`;
+    const subject = namesRole ? 'This step' : `At \`${at}\`, this step`;
     const startsWithVerb = /^[a-z]+s /.test(summary);
     return startsWithVerb ? `${subject} ${summary}.` : asSentence(summary);
   }
@@ -50,7 +50,7 @@ export function actionOf(plan: PlanDocument, index: number): string {
   const division = `by \`${partitionKey.join(', ')}\` among ${processes}`;
   if (known.has(name)) return `This step divides \`${name}\` ${division}.`;
   const sent = originalChannelsSent(plan, step, name).map((channel) => `\`${channel}\``);
-  const work = sent.length === 0 ? 'a part' : `the work behind ${sent.slice(0, 3).join(' and ')}`;
+  const work = sent.length === 0 ? 'a part' : `the work behind ${sent.join(', ')}`;
   const divided = instances === 1 ? '' : `, which is divided ${division}`;
   return `This step moves ${work} from \`${at}\` to the new role \`${name}\`${divided}.`;
 }
@@ -69,20 +69,23 @@ function originalChannelsSent(plan: PlanDocument, step: TraceStep, role: string)
 
 /**
  * Returns rows of a label, a value before the step and a value after it. They cover the old
- * bottleneck, the new one and the rewritten role, each at its busiest process.
+ * bottleneck, the new one, the rewritten role and any new role, each at its busiest process.
  */
 export function costRows(plan: PlanDocument, index: number): readonly (readonly string[])[] {
   const { step, before, after } = sidesOf(plan, index);
   const machines = ['machines', `${step.before.machines}`, `${step.after.machines}`];
   if (before === undefined || after === undefined) return [machines];
   const bottlenecks = [before.predicted.bottleneck, after.predicted.bottleneck];
-  const costs = [...new Set([...bottlenecks, step.at])].flatMap((name) => {
-    const [old, now] = [costsOf(before, name), costsOf(after, name)];
-    return [
-      [`${name}: CPU time per command`, old.time, now.time],
-      [`${name}: messages per command`, old.messages, now.messages],
-    ];
-  });
+  const added = after.roles.filter(({ name }) => before.roles.every((old) => old.name !== name));
+  const costs = [...new Set([...bottlenecks, step.at, ...added.map(({ name }) => name)])].flatMap(
+    (name) => {
+      const [old, now] = [costsOf(before, name), costsOf(after, name)];
+      return [
+        [`${name}: CPU time per command`, old.time, now.time],
+        [`${name}: messages per command`, old.messages, now.messages],
+      ];
+    },
+  );
   return [['bottleneck', ...bottlenecks], ...costs, machines];
 }
 
@@ -92,16 +95,23 @@ function costsOf(deployment: DeploymentSummary, name: string) {
   return { time, messages: role?.messages?.toFixed(2) ?? '-' };
 }
 
-/** States the batch sizes that the prediction after a step assumes. */
-export function batchText({ trace, design = {} }: PlanDocument, index: number): string {
-  const sizes = new Map<string, number>();
-  for (const { at, batchSize } of trace.slice(0, index + 1)) {
-    if (batchSize !== undefined) sizes.set(at, batchSize);
+/**
+ * States the batch sizes that the prediction after a step assumes: those of batched logs, or else
+ * the messages that the bottleneck handles each time it wakes up.
+ */
+export function batchText(plan: PlanDocument, index: number): string {
+  const { after } = sidesOf(plan, index);
+  const bottleneck = after?.roles.find(({ name }) => name === after.predicted.bottleneck);
+  if (bottleneck?.messages === undefined) return 'not recorded in this plan';
+  const sizes = new Map<string, string>();
+  for (const { at, batchSize } of plan.trace.slice(0, index + 1)) {
+    if (batchSize !== undefined) sizes.set(at, counted(batchSize, 'command'));
   }
   if (sizes.size === 0) {
-    const isBatched = Object.values(design).some((each) => each.isBatched);
-    return isBatched ? 'not recorded in this plan' : '1 command, because no log orders batches';
+    if (bottleneck.inputsAtOnce === undefined)
+      return 'none is assumed; each message is priced alone';
+    sizes.set(bottleneck.name, `${counted(bottleneck.inputsAtOnce, 'message')} per wake-up`);
   }
-  const assumed = [...sizes].map(([role, size]) => `${counted(size, 'command')} at \`${role}\``);
-  return `${assumed.join(' and ')}, assumed from a simulated peak load. A light load gives smaller batches, and less gain.`;
+  const assumed = [...sizes].map(([role, size]) => `${size} at \`${role}\``).join(' and ');
+  return `${assumed}, assumed from a simulated peak load. A lighter load gives smaller batches, which cost more per command.`;
 }

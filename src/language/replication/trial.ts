@@ -3,8 +3,8 @@
  *
  * A copy of the clauses that lead from the inputs to partial operations runs first, as a trial. It
  * tests each operation with `defined`, so it never faults itself. The role gets the input only if
- * the trial finds no faulty valuation (docs/reference/language.md#partial-operations). A role without partial
- * operations needs no trial.
+ * the trial finds no faulty valuation (docs/reference/language.md#partial-operations). A role
+ * without partial operations needs no trial.
  */
 
 import { defined } from '../../base/assert.ts';

@@ -240,12 +240,21 @@ function deploymentOf({ program, forecast, by, leaves }: LoweredPlan): Deploymen
       by: by.get(name) ?? 'original',
       ...facts,
       ...(prediction === undefined ? {} : { utilization: prediction.utilization }),
-      ...(placed && { messages: placed.leaf.messages * placed.leaf.shareOf(placed.processes) }),
+      ...(placed && messageCounts(placed)),
     };
   });
   const traffic = trafficOf(program, leaves);
   const { machines, prediction } = forecast;
   return { machines, roles, predicted: prediction, traffic, processes: machines };
+}
+
+function messageCounts({
+  leaf,
+  processes,
+}: PlacedLeaf): Pick<PlanRole, 'messages' | 'inputsAtOnce'> {
+  const { receive, batch } = leaf.load.work;
+  const messages = leaf.messages * leaf.shareOf(processes);
+  return batch === 0 ? { messages } : { messages, inputsAtOnce: Math.ceil(receive / batch) };
 }
 
 interface LoweredPlan {

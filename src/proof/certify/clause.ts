@@ -1,8 +1,8 @@
 /**
  * The meaning of one clause in first-order logic: the facts that it derives, the values that it
- * aggregates, and the condition under which it faults (docs/reference/language.md). A valuation in which
- * something is undefined derives nothing. The caller decides how each atom is read, so one clause can
- * be evaluated in any tick and on any partition.
+ * aggregates, and the condition under which it faults (docs/reference/language.md). A valuation in
+ * which something is undefined derives nothing. The caller decides how each atom is read, so one
+ * clause can be evaluated in any tick and on any partition.
  */
 
 import { at, defined } from '../../base/assert.ts';

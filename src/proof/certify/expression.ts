@@ -1,7 +1,8 @@
 /**
  * The meaning of an expression in first-order logic: its value, and the condition under which it has
- * none (docs/reference/language.md#partial-operations). Integers, Booleans and tuples are interpreted. All else
- * is uninterpreted, so a proof holds for any strings, ids and external functions.
+ * none (docs/reference/language.md#partial-operations). Integers, Booleans and tuples are
+ * interpreted. All else is uninterpreted, so a proof holds for any strings, ids and external
+ * functions.
  *
  * The rules have an encoder of their own, which takes every operation to be total.
  */

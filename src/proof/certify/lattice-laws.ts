@@ -1,7 +1,7 @@
 /**
  * Obligations that a merge is commutative, associative and idempotent. A declared merge is encoded
- * from its text. A built-in one is composed from its definition in docs/reference/language.md, where a set is
- * observed at one arbitrary element and a map at one arbitrary key.
+ * from its text. A built-in one is composed from its definition in docs/reference/language.md,
+ * where a set is observed at one arbitrary element and a map at one arbitrary key.
  */
 
 import { match } from 'ts-pattern';

@@ -152,7 +152,10 @@ const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
   }),
 ]);
 
-/** Selects the argument that shows a step to be a refinement (docs/explanations/correctness.md#certificates). */
+/**
+ * Selects the argument that shows a step to be a refinement
+ * (docs/explanations/correctness.md#certificates).
+ */
 export type Argument =
   /** The checker has no argument for the rule, so the step stays uncertified. */
   | { readonly kind: 'none' }

@@ -8,7 +8,8 @@ const votingMs = 500;
 
 /**
  * Request ids without a session: microseconds since 1970 on the median clock of the nodes. Programs
- * order writes by them, so they must not depend on the clock of a client (docs/reference/clients.md#clocks).
+ * order writes by them, so they must not depend on the clock of a client
+ * (docs/reference/clients.md#clocks).
  *
  * Each handshake bounds a node's clock (Cristian, "Probabilistic clock synchronization", 1989).
  */

@@ -1,6 +1,7 @@
 /**
  * The service description: everything that a client must know about a program or a plan, as plain
- * JSON. `describe.ts` derives it, and docs/reference/clients.md#the-wire-format explains its fields.
+ * JSON. `describe.ts` derives it, and docs/reference/clients.md#the-wire-format explains its
+ * fields.
  */
 
 import type { Expression } from '../../language/ir/expression.ts';

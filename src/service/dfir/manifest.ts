@@ -109,7 +109,10 @@ function acceptedBy(
   }));
 }
 
-/** A type as the wire format sees it (docs/reference/clients.md#encoding). `id` has the number of members. */
+/**
+ * A type as the wire format sees it (docs/reference/clients.md#encoding). `id` has the number of
+ * members.
+ */
 type Shape =
   | 'int'
   | 'bool'

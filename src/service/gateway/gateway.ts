@@ -1,6 +1,6 @@
 /**
- * The HTTP/JSON gateway (docs/reference/clients.md). `POST /v1/CHANNEL` is one call of the client library,
- * which also validates the input.
+ * The HTTP/JSON gateway (docs/reference/clients.md). `POST /v1/CHANNEL` is one call of the client
+ * library, which also validates the input.
  */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';

@@ -1,4 +1,7 @@
-/** Converts the rows of one version of a program to those of another (docs/reference/runtime.md#upgrades). */
+/**
+ * Converts the rows of one version of a program to those of another
+ * (docs/reference/runtime.md#upgrades).
+ */
 
 import { at, defined } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/digest.ts';

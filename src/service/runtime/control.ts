@@ -29,7 +29,8 @@ export type ToNode =
   | { readonly kind: 'stop' };
 
 /**
- * Encodes a message for a compiled engine, which has the program already (docs/reference/dfir.md#the-host).
+ * Encodes a message for a compiled engine, which has the program already
+ * (docs/reference/dfir.md#the-host).
  */
 export function controlLine(message: ToNode): string {
   if (message.kind !== 'start') return `${JSON.stringify(message)}\n`;

@@ -1,4 +1,6 @@
-/** The Prometheus metrics and the health checks of a node (docs/reference/runtime.md#monitoring). */
+/**
+ * The Prometheus metrics and the health checks of a node (docs/reference/runtime.md#monitoring).
+ */
 
 import { X509Certificate } from 'node:crypto';
 import { createServer, type Server } from 'node:http';

@@ -1,4 +1,7 @@
-/** Finds the state that takes a borrowed client id for the name of a caller (docs/reference/clients.md#callers). */
+/**
+ * Finds the state that takes a borrowed client id for the name of a caller
+ * (docs/reference/clients.md#callers).
+ */
 
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { reachable } from '../../base/graph.ts';

@@ -104,7 +104,10 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
     remedy: 'Use one of the names that the message suggests.',
     render: ({ kind, name, candidates }) => ({
       message: `there is no ${kind} \`${name}\``,
-      help: [...didYouMean(name, candidates), `expected one of: ${candidates.join(', ')}`],
+      help:
+        candidates.length === 0
+          ? [`the input has no ${kind} at all`]
+          : [...didYouMean(name, candidates), `expected one of: ${candidates.join(', ')}`],
     }),
   },
   CF0007: {

@@ -39,7 +39,8 @@ export function parseCommandLine(argv: readonly string[]): Result<Invocation, Di
   const rest = named === undefined ? argv : argv.slice(1);
   try {
     const parser = parserOf(command);
-    parser.parse(command.name === 'emit' ? withFormat(rest) : rest, { from: 'user' });
+    parser.parse(respelled(command, rest), { from: 'user' });
+    checkNeeds(parser, command);
     return ok({ kind: 'command', command, arguments: parser.processedArgs, flags: parser.opts() });
   } catch (thrown) {
     if (!(thrown instanceof CommanderError)) throw thrown;
@@ -51,7 +52,13 @@ function isFlagOrFile(word: string): boolean {
   return /^-|\/|\.(ir|ts)$/.test(word) || locate(word) !== null;
 }
 
-/** Scripts rely on `emit --target FORMAT`. A rate starts with a digit, and a format never does. */
+/** Translates the two unlisted spellings that scripts rely on. */
+function respelled({ name }: CommandSpec, words: readonly string[]): readonly string[] {
+  if (name === 'run') return words.map((word) => word.replace(/^--load(?==|$)/, '--clients'));
+  return name === 'emit' ? withFormat(words) : words;
+}
+
+/** Translates `emit --target FORMAT`. A rate starts with a digit, and a format never does. */
 function withFormat(words: readonly string[]): readonly string[] {
   if (words.some((word) => /^--format(=|$)/.test(word))) return words;
   return words.map((word, index) =>
@@ -74,8 +81,19 @@ function parserOf(command: CommandSpec): Command {
   return parser;
 }
 
+function checkNeeds(parser: Command, command: CommandSpec): void {
+  const isGiven = (name: string) => parser.getOptionValueSource(attributeOf(name)) === 'cli';
+  for (const { name, needs } of allFlags(command)) {
+    if (needs && isGiven(name) && !isGiven(needs)) parser.error(`'--${name}' needs '--${needs}'`);
+  }
+}
+
+function attributeOf(name: string): string {
+  return new Option(`--${name}`).attributeName();
+}
+
 function optionOf(flag: CommandFlag): Option {
-  const conflicts = (flag.conflicts ?? []).map((name) => new Option(`--${name}`).attributeName());
+  const conflicts = (flag.conflicts ?? []).map(attributeOf);
   const option = new Option(flagSyntax(flag))
     .makeOptionMandatory(flag.isRequired === true)
     .conflicts(conflicts);
@@ -97,7 +115,7 @@ function rejectRepetition(parser: Command, flag: CommandFlag): void {
 /** Converts commander's message, such as `error: unknown option '--x'`, to a diagnostic. */
 function usageError({ message }: CommanderError, command: string): Diagnostic {
   const [first = '', ...rest] = message.split('\n');
-  const guesses = rest.flatMap((line) => /^\(Did you mean (.*)\?\)$/.exec(line)?.[1] ?? []);
+  const guesses = rest.join().match(/--[\w-]+/g) ?? [];
   const problem = first
     .replace(/^error: /, '')
     .replace(/\.$/, '')

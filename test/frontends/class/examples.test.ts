@@ -51,7 +51,7 @@ describe.each([
 ])('on %s with all faults (seed %i)', (log, seed) => {
   const tier = soakUnless(seed === 0);
 
-  test('leases never overlap, and their tokens count up', tier, async () => {
+  test('leases never overlap, and their tokens count up', soak, async () => {
     const text = example('lock').replace('(100, 0)', '(100, Math.random() < 0.5 ? 0 : 300)');
     const { results } = await resultsOf<{ token: number; expiresAt: number } | null>(
       text,

@@ -158,7 +158,7 @@ test.each([
   'inc() { this.n = (this.n + 1) % 86400; }',
   'left = 1000; use() { if (this.left > 0) this.left--; } rest() { return this.left; }',
   'full = false; inc() { if (++this.n >= 1000) this.full = true; } isFull() { return this.full; }',
-])('a large constant does not keep %s from being lifted', async (members) => {
+])('a large constant does not keep %s from being lifted', soak, async (members) => {
   expect((await lift(members)).out).toMatch(/^A: lifted/);
 });
 

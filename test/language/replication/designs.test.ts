@@ -87,7 +87,7 @@ describe('a log whose proposers and acceptors both have `ballots`', () => {
       bank: { isBatched: false, keys: null, isFused: true },
     });
 
-  test('is linearizable in one process per member (seed 0)', async () => {
+  test('is linearizable in one process per member (seed 0)', soak, async () => {
     const { program, fusions } = fusedOver(wide);
     expect(fusions.map(({ part }) => part)).toEqual(['proposer', 'acceptor']);
     const options = { seed: 0, commands: 100, keys: 4, faults: faultNames };
@@ -137,7 +137,7 @@ for (const [log, declaration] of Object.entries(logs)) {
   );
 }
 
-test('a write in a marker makes the replicas diverge (seed 0)', async () => {
+test('a write in a marker makes the replicas diverge (seed 0)', soak, async () => {
   const wrong = { catalog: { isBatched: true, keys: null, reads: ['list'] } };
   const { program } = designed(loadService('catalog'), wrong);
   const { linearizable } = await simulateAndCheck(program, { seed: 0, commands: 3000, keys: 4 });

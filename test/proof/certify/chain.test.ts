@@ -162,7 +162,7 @@ test.each([
   ['swaps two private columns', /cell\(k(: int)?, v(: int)?\)/g, 'cell(v$1, k$2)', 'uncertified'],
   ['renames a private relation', /cell/g, 'entry', 'uncertified'],
   ['swaps the columns only where it reads them', /, cell\(k, v\)/g, ', cell(v, k)', 'refuted'],
-])('only a run refutes a plan that %s', async (_, old, replacement, status) => {
+])('only a run refutes a plan that %s', soak, async (_, old, replacement, status) => {
   const same = await planOf({ rules: [] }, caseText('swapped-columns'));
   const edited = rehashed({ ...same, ir: same.ir.replace(old, replacement) });
   expect(await prove({ plan: edited })).toMatchObject({

@@ -176,7 +176,7 @@ test('a cut moves the reader of a client channel, and every tool follows it', so
     const { status, out } = await runProcess([
       'run',
       'plan.json',
-      '--load',
+      '--clients',
       '8',
       '--for',
       '2',

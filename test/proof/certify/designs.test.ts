@@ -58,7 +58,7 @@ test('a single batcher fails, because the log would outlast it', async () => {
   expect(problems.join()).toContain('too few members');
 });
 
-test('a key that separates the commands of an account is not certified', async () => {
+test('a key that separates the commands of an account is not certified', soak, async () => {
   const byClient = inGroups({ ...accountKeys, withdraw: [1] });
   expect((await certify(loadService('accounts'), byClient)).status).not.toBe('certified');
 });
@@ -163,7 +163,7 @@ test('markers are certified for reads that scan, aggregate and may fault', async
   expect({ status, problems }).toEqual({ status: 'certified', problems: [] });
 });
 
-test('a write in a marker fails', async () => {
+test('a write in a marker fails', soak, async () => {
   const { status, problems } = await certify(loadService('catalog'), withMarkers(['list']));
   expect(status).toBe('failed');
   expect(problems.join()).toContain('a read does not change');

@@ -1,7 +1,7 @@
 /**
- * The rule fuzzer (docs/explanations/testing.md#fuzzing). One case mutates a small program at random, draws
- * random plans from its search space, and checks random schedules of each plan, with faults,
- * against the original. A case is determined by its seed and number.
+ * The rule fuzzer (docs/explanations/testing.md#fuzzing). One case mutates a small program at
+ * random, draws random plans from its search space, and checks random schedules of each plan, with
+ * faults, against the original. A case is determined by its seed and number.
  */
 
 import { equations, rules } from '../../../rules/index.ts';

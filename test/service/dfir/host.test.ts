@@ -285,7 +285,7 @@ describe('a single node', integration, () => {
 test('`run` builds the engine, and runs every node on it', integration, async () => {
   freshFolder();
   const engine = 'dfir';
-  const argv = ['run', 'voting.ir', '--engine', engine, '--load', '256', '--for', '2', '--json'];
+  const argv = ['run', 'voting.ir', '--engine', engine, '--clients', '256', '--for', '2', '--json'];
   const { status, out } = await runProcess(argv);
   const document = JSON.parse(out);
   expect([status, document]).toMatchObject([0, { engine, failures: [], measured: { killed: [] } }]);

@@ -1,6 +1,6 @@
 /**
- * The attacks of docs/explanations/testing.md#fault-injection, against nodes of both engines that run on their
- * own, with the credentials of `optimize credentials`.
+ * The attacks of docs/explanations/testing.md#fault-injection, against nodes of both engines that
+ * run on their own, with the credentials of `optimize credentials`.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import {

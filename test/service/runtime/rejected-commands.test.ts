@@ -8,7 +8,7 @@ import { keyOfFact } from '../../../src/engine/exec/value.ts';
 import { defaultRuntimeLimits } from '../../../src/service/runtime/limits.ts';
 import { programOf } from '../../support/protocols.ts';
 import { servicePath } from '../../support/services.ts';
-import { soak } from '../../support/tiers.ts';
+import { soak, soakUnless } from '../../support/tiers.ts';
 import { MemoryCluster } from './support/memory-cluster.ts';
 
 const exec = {
@@ -144,9 +144,12 @@ function expectRejections(log: string, clauses: string): void {
   expect(lastFault).toContain('so the command was rejected');
 }
 
-test.each(Object.entries(faults))('Paxos replicas reject a command with %s', (_, clauses) => {
-  expectRejections('paxos', clauses);
-});
+for (const [fault, clauses] of Object.entries(faults)) {
+  const tier = soakUnless(['a division by zero', 'too many new facts'].includes(fault));
+  test(`Paxos replicas reject a command with ${fault}`, tier, () => {
+    expectRejections('paxos', clauses);
+  });
+}
 
 test.each(Object.entries(faults))('Raft replicas reject a command with %s', soak, (_, clauses) => {
   expectRejections('raft', clauses);

@@ -10,7 +10,7 @@ test.each([
   [['--durability', 'always'], 'there is no durability `always`'],
   [['--batching', 'some'], 'there is no batching `some`'],
   [['--for', '0'], '--for'],
-  [['--load', 'many'], '--load'],
+  [['--clients', 'many'], '--load'],
   [['--port', '70000'], '--port'],
   [['--port', '65534'], 'at most 65532, because each of the 4 processes needs its own port'],
   [['--set', 'participants=no'], '--set'],
@@ -30,7 +30,7 @@ test('a folder that cannot be created is an environment failure', async () => {
 
 test('voting runs its workload until Ctrl-C, then prints one JSON document', soak, async () => {
   freshFolder();
-  const argv = ['run', 'voting.ir', '--set', 'participants=1', '--load', '4', '--json'];
+  const argv = ['run', 'voting.ir', '--set', 'participants=1', '--clients', '4', '--json'];
   const interrupt = { after: ' s   2 of 2 up', signal: 'SIGINT' } as const;
   const { status, out, err } = await runProcess(argv, { interrupt });
   expect(err).toContain('2 processes, logs and data in .compart/deployments/');
@@ -68,7 +68,7 @@ test('the history of a sequential role is checked, unless it has a past', soak, 
   const argv = ['run', servicePath('accounts'), '--folder', 'data', '--json'];
   const loadOf = async () => {
     const interrupt = { after: /[1-9][\d.]* k?\/s answers/, signal: 'SIGINT' } as const;
-    const { status, out } = await runProcess([...argv, '--load', '8'], { interrupt });
+    const { status, out } = await runProcess([...argv, '--clients', '8'], { interrupt });
     expect(status).toBe(0);
     return JSON.parse(out).measured.load;
   };

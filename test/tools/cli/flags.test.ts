@@ -27,6 +27,10 @@ test('every example of the help parses', () => {
   }
 });
 
+test('`run --load` is an unlisted spelling of --clients', () => {
+  expect(flagsOf('run a.ir --load 4')).toEqual(flagsOf('run a.ir --clients 4'));
+});
+
 const choice = `--cost machines --machines 9 --target 5k --latency 9 --cores 2 --zones 3
   --zone-delay 2 --route-clients --no-partition --model dfir --rules published --allow-uncertified
   --measure --limit-ms 9`;
@@ -40,7 +44,7 @@ test.each([...optimizing, 'apply'])('%s takes every flag that chooses a plan', (
   const ignored = planning.flags
     .map((use) => `--${resolveFlag(use).name}`)
     .filter((flag) => !noticed.includes(flag));
-  // These two do not ask for another plan than the given one.
+  // The first asks for no other plan, and the second conflicts with --allow-uncertified.
   expect(ignored).toEqual(['--functions', '--certified-only']);
 });
 
@@ -55,7 +59,9 @@ test.each([
   'check a.ir b.ir --tolerate 1 --log raft',
   'fmt a.ir b.ir --check',
   'analyze a.ir --json',
-  'trace p.json --declined --why leader --why-not relay@leader',
+  'trace p.json --declined',
+  'trace p.json --why leader',
+  'trace p.json --why-not relay@leader',
   'prove p.json --smt2 proofs --json',
   'verify p.json --exhaustive --seeds 9 --json',
   'sim p.json --seed 1 --faults loss,crash --clients 2 --commands 9',

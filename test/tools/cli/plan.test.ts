@@ -87,6 +87,19 @@ test('trace lists the steps, and shows the diff and the proofs of one on request
   expect((await run('trace', 'plan.json', '--declined')).out).toMatch(/^ {2}why /m);
 });
 
+test.each([
+  ['trace plan.json --step 1 --declined', 'cannot be used with'],
+  ['trace plan.json --why leader --why-not leader', 'cannot be used with'],
+  ['trace plan.json --functions absent.mjs', 'absent.mjs'],
+  ['explore plan.json --out page.html --port 1234', 'cannot be used with'],
+  ['emit plan.json --format kubernetes --out k --machines 3', 'needs `--autoscale`'],
+  ['sim plan.json --certified-only', '--certified-only'],
+])('`%s` ignores no flag', async (line, problem) => {
+  const { status, err } = await run(...line.split(' '));
+  expect(status).toBe(2);
+  expect(err).toContain(problem);
+});
+
 test('trace --why and --why-not distinguish used, rejected and unmatched rules', async () => {
   const added = document.plan.roles.find((role) => role.by !== 'original');
   expect((await run('trace', 'plan.json', '--why', added?.name ?? '')).out).toMatch(

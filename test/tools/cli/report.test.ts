@@ -70,7 +70,7 @@ const details = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
   + worker   2            split from server by decouple/functional   step 1
       key   x
       runs  c@d(x) :~ f(x)
-  ~ store    3 -> 3 x 2   partition/co-hashing
+  ~ store    3 -> 3 x 2   partition/co-hashing                       step 1
       key   x   (3 members, 2 partitions each)
   = log      1            unchanged
   - old      1 -> 0       fused

@@ -24,7 +24,7 @@ export interface Client {
 
 /** Starts and initializes the server. `main` is the compiled entry point of the command line. */
 export async function startServer(main: string, folder: string): Promise<Client> {
-  const argv = [main, 'lsp', '--stdio'];
+  const argv = [main, 'lsp', '--stdio', `--clientProcessId=${process.pid}`];
   const child = spawn(process.execPath, argv, { stdio: ['pipe', 'pipe', 'inherit'] });
   const connection = lsp.createMessageConnection(child.stdout, child.stdin);
   const waiting = new Map<string, (found: lsp.Diagnostic[]) => void>();

@@ -10,7 +10,7 @@ import { defined } from '../../../base/assert.ts';
 import { type Action, actionsOf, type ClientOperation } from './client-history.ts';
 import { type ClientValue, isList, printClientValue } from './value.ts';
 
-/** The names that `--model` accepts. A register supports compare-and-set. */
+/** The models of a history. A register supports compare-and-set. */
 export const modelNames = ['register', 'string-append', 'list-append'] as const;
 
 export type ModelName = (typeof modelNames)[number];

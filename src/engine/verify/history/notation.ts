@@ -6,7 +6,7 @@
  */
 import { type ClientValue, isMap, parseNumber, printClientValue, setOf } from './value.ts';
 
-/** The names that `--format` accepts. */
+/** The formats of a history file. */
 export type HistoryFormat = 'json' | 'edn' | 'log';
 
 /** One top-level value of a history, and the 1-based line on which it starts. */

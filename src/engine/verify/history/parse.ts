@@ -1,6 +1,7 @@
 /**
  * Parses recorded client histories, as Jepsen and `bench` write them
- * (docs/explanations/testing.md#client-histories). It detects the format, the place of the keys and the model.
+ * (docs/explanations/testing.md#client-histories). It detects the format, the place of the keys and
+ * the model.
  */
 import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { ok, type Result } from '../../../base/result.ts';

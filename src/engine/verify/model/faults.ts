@@ -1,8 +1,8 @@
 /**
- * The fault model (docs/explanations/correctness.md#faults). The processes of one logical member form one fault
- * domain. If a process with volatile state restarts, the whole member restarts, and the messages
- * between its processes are lost. A process that passes `restartsAlone` may restart alone; in the
- * original, this corresponds to the member losing messages.
+ * The fault model (docs/explanations/correctness.md#faults). The processes of one logical member
+ * form one fault domain. If a process with volatile state restarts, the whole member restarts, and
+ * the messages between its processes are lost. A process that passes `restartsAlone` may restart
+ * alone; in the original, this corresponds to the member losing messages.
  */
 import { groupBy } from '../../../base/collections.ts';
 import { baseRole } from '../../../language/ir/schema.ts';

@@ -1,4 +1,7 @@
-/** Imports the Dedalus dialect of Hydroflow's `datalog!` macro (docs/reference/importing.md#dedalus). */
+/**
+ * Imports the Dedalus dialect of Hydroflow's `datalog!` macro
+ * (docs/reference/importing.md#dedalus).
+ */
 
 import { andThen, err, map } from '../../../base/result.ts';
 import { textAt } from '../../../base/source.ts';

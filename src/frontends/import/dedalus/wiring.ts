@@ -1,4 +1,7 @@
-/** Reads the wiring file, which says what the Dedalus text does not (docs/reference/importing.md#dedalus). */
+/**
+ * Reads the wiring file, which says what the Dedalus text does not
+ * (docs/reference/importing.md#dedalus).
+ */
 
 import { isMap, isNode, isScalar, parseDocument, visit } from 'yaml';
 import { z } from 'zod';

@@ -1,4 +1,7 @@
-/** `import --from dfir`: translates flows in DFIR's surface syntax (docs/reference/importing.md#dfir). */
+/**
+ * `import --from dfir`: translates flows in DFIR's surface syntax
+ * (docs/reference/importing.md#dfir).
+ */
 
 import { at as itemAt } from '../../../base/assert.ts';
 import type { Diagnostic } from '../../../base/diagnostic.ts';

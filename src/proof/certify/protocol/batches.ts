@@ -156,7 +156,7 @@ export function outputsAreHeldBack(
   };
   ticks.proof.claim({
     lemma: 'messages',
-    title: `a \`${channel}\` message is sent at once, or held until the batch that it waits for is closed`,
+    title: `each \`${channel}\` message is sent at once, or held until the batch that it waits for is closed`,
     goal: all(sorts, (message) =>
       and([isSentWhenDue(message), all(batchSorts, (batch) => isHeldUntilClosed(batch, message))]),
     ),

@@ -176,7 +176,9 @@ function sumMessagesAgree(barrier: BarrierNames, ticks: Ticks, ends: Formula): r
 function counts({ proof }: Ticks, tick: Tick, names: CounterNames, isTriggered: Formula): void {
   const [counted, number] = [tick.facts(names.counted), tick.facts(names.number)];
   const isCounted = tick.facts(names.counts)([]);
-  behavesAs(proof, tick, names.counts, 'holds when a sum can', { now: () => isTriggered });
+  behavesAs(proof, tick, names.counts, 'holds in the ticks that trigger a sum', {
+    now: () => isTriggered,
+  });
   behavesAs(proof, tick, names.number, 'is the number of the tick', {
     now: (fact) =>
       or([counted(fact), and([equal(at(fact, 0), smt.integer(0)), not(some([intSort], counted))])]),

@@ -10,6 +10,8 @@ interface Refinement extends Pick<Flag, 'default' | 'isRepeatable'> {
   /** Continues the flag's help. */
   readonly detail?: string;
   readonly isRequired?: true;
+  /** The flag without which this one would have no effect. */
+  readonly needs?: FlagName;
   readonly conflicts?: readonly FlagName[];
 }
 

@@ -51,10 +51,11 @@ export const flags = {
   'no-save': { help: 'do not save the run under .compart/runs' },
   check: { help: 'write nothing, and exit with 1 if a file would change' },
   stdio: { help: 'use stdin and stdout, which is the default' },
+  clientProcessId: { value: '<pid>', help: 'exit when this process ends; editors append it' },
 
   // Explaining
   step: { value: '<n>', help: 'show one rewrite, with its effect and its proof' },
-  full: { help: 'with --step: also print the diff of the program and every obligation' },
+  full: { help: 'add the diff and all obligations of a step' },
   declined: { help: 'list the rejected rewrites, with reasons' },
   why: { value: '<subject>', help: 'explain the origin' },
   'why-not': { value: '<subject>', help: 'explain the absence' },
@@ -81,7 +82,6 @@ export const flags = {
   clients: { value: '<n>', help: 'concurrent requests' },
   commands: { value: '<n>', help: 'client commands in a run' },
   keys: { value: '<n>', help: 'the most distinct keys in the workload' },
-  load: { value: '<n>', help: "send the program's workload from n clients" },
   duration: { value: '<seconds>', help: 'the length of one measurement' },
   repeats: { value: '<n>', help: 'the number of measurements' },
   warmup: { value: '<seconds>', help: 'the longest warm-up of the smaller side', default: '35' },

@@ -191,7 +191,8 @@ export const processCommands: readonly CommandSpec[] = [
     name: 'lsp',
     summary: 'run the language server for editors',
     description: 'Serves the Language Server Protocol on stdin and stdout.',
-    everyday: ['stdio'],
+    // The protocol library reads `--clientProcessId` itself.
+    everyday: ['stdio', 'clientProcessId'],
     examples: ['optimize lsp'],
     load: async () => {
       const { serve } = await import('../../lsp/server.ts');

@@ -77,7 +77,10 @@ export const planCommands: readonly CommandSpec[] = [
       '[plan]': 'a plan file, a program, or latest (default)',
       '[results...]': 'JSON output of `verify`, `bench` or `sim --events`',
     },
-    everyday: [{ name: 'out', detail: 'the page as one file, instead of serving it' }, 'port'],
+    everyday: [
+      { name: 'out', detail: 'the page as one file, instead of serving it', conflicts: ['port'] },
+      'port',
+    ],
     advanced: ['json'],
     groups: [loading, planning],
     examples: [
@@ -109,8 +112,8 @@ export const planCommands: readonly CommandSpec[] = [
       { name: 'target', detail: '(sizes the CPU requests; default: at most 2k)' },
       'fixed',
       'autoscale',
-      { name: 'machines', detail: 'with --autoscale' },
-      { name: 'model', detail: '(for --autoscale)' },
+      { name: 'machines', detail: 'with --autoscale', needs: 'autoscale' },
+      { name: 'model', detail: '(for --autoscale)', needs: 'autoscale' },
       'tolerate',
       'log',
       'consistency',

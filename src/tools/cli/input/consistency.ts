@@ -1,4 +1,7 @@
-/** Applies `--consistency` to the text of an `.ir` program (docs/reference/requirements.md#consistency). */
+/**
+ * Applies `--consistency` to the text of an `.ir` program
+ * (docs/reference/requirements.md#consistency).
+ */
 
 import { reachable } from '../../../base/graph.ts';
 import { err, ok, type Result } from '../../../base/result.ts';

@@ -12,6 +12,7 @@ import { commandMessages } from '../messages.ts';
 import { type JobResult, runJob } from '../optimizer-job.ts';
 import { type Job, readJob } from '../options/optimizer.ts';
 import { type PlanFlags, planningWords } from '../options/planning.ts';
+import { readFunctionsFlag } from '../options/values.ts';
 import { noteGuarantee, noteShipped, type ProgramText } from './files.ts';
 import { type PlanOrProgram, readPlanOrProgram } from './read-plan.ts';
 
@@ -45,6 +46,8 @@ export async function planOf(
   if (input.kind === 'plan') {
     const fixed = rejectPlanFlags(file, flags);
     if (fixed !== null) return err(fixed);
+    const functions = await readFunctionsFlag(flags.functions);
+    if (functions.kind === 'err') return err(inputError(...functions.error));
     return ok({ plan: input.plan, finished: null, interrupted: null });
   }
   if (input.isShipped) noteShipped(context.terminal, file);

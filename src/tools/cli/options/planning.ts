@@ -3,7 +3,7 @@
 import type { JobFlags } from './optimizer.ts';
 
 /** The flags that configure optimizing a program. Only `functions` also applies to a plan. */
-export type PlanFlags = Omit<JobFlags, 'seed'>;
+export type PlanFlags = Omit<JobFlags, 'seed'> & { readonly certifiedOnly?: boolean };
 
 /** Spells each flag that was given, and names what it decides about a plan. */
 export function planningWords(flags: PlanFlags | null): readonly { flag: string; what: string }[] {
@@ -23,6 +23,7 @@ export function planningWords(flags: PlanFlags | null): readonly { flag: string;
     ...withValue('cost', flags.cost, 'objective'),
     ...withValue('rules', flags.rules, 'rewrites'),
     ...withValue('limit-ms', flags.limitMs, 'search'),
+    ...(flags.certifiedOnly ? [{ flag: '--certified-only', what: 'rewrites' }] : []),
     ...(flags.allowUncertified ? [{ flag: '--allow-uncertified', what: 'rewrites' }] : []),
     ...(flags.measure ? [{ flag: '--measure', what: 'search' }] : []),
   ];

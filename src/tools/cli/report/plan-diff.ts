@@ -10,7 +10,9 @@ import {
   type RoleChange,
   roleChanges,
 } from '../../../language/plan/changes.ts';
-import type { PlanDocument, PlanRole } from '../../../language/plan/document.ts';
+import type { DeploymentSummary, PlanDocument, PlanRole } from '../../../language/plan/document.ts';
+import { processesOf } from '../../../language/plan/machines.ts';
+import { sidesOf } from '../../../language/plan/step-summary.ts';
 import { fitTable, indented, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
 
@@ -183,12 +185,13 @@ function sizeText({ instances, of }: PlanRole): string {
 }
 
 /** Returns the 1-based numbers of the steps that created or changed a role. */
-export function stepsOf({ name }: PlanRole, { trace, program }: PlanDocument): readonly number[] {
-  const hasRole = (ir: string): boolean => new RegExp(`^role ${name}\\b`, 'm').test(ir);
-  return trace.flatMap((step, at) => {
-    const before = trace[at - 1]?.ir ?? program.text;
-    const createsRole = hasRole(step.ir) && !hasRole(before);
-    return step.at === name || createsRole ? [at + 1] : [];
+export function stepsOf({ name }: PlanRole, document: PlanDocument): readonly number[] {
+  const processesIn = (side?: DeploymentSummary): number =>
+    processesOf(side?.roles.filter((role) => role.name === name) ?? []);
+  return document.trace.flatMap((step, index) => {
+    const { before, after = document.plan } = sidesOf(document, index);
+    const isResized = before !== undefined && processesIn(before) !== processesIn(after);
+    return step.at === name || isResized ? [index + 1] : [];
   });
 }
 

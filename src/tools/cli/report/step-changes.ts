@@ -60,6 +60,8 @@ function processTexts(document: PlanDocument, index: number): readonly string[] 
 interface PlacedClause {
   readonly role: string;
   readonly text: string;
+  /** The relation or channel that it derives. */
+  readonly head: string;
   /** The user's clause that it stands for, or null if it is generated. */
   readonly source: Clause | null;
 }
@@ -69,7 +71,7 @@ function clausesOf(original: Checked, program: Program): readonly PlacedClause[]
     role.clauses.map((clause) => {
       const found = sourceClause(original.program, role, clause);
       const source = found !== null && isWritten(original, found) ? found : null;
-      return { role: role.name, text: printClause(clause), source };
+      return { role: role.name, text: printClause(clause), head: clause.head.relation, source };
     }),
   );
 }
@@ -91,14 +93,14 @@ function clauseTexts({ original, before, after, namesMax }: Compared): readonly 
   const known = new Set(old.map(({ text }) => text));
   const generated = now.filter(({ text, source }) => source === null && !known.has(text)).length;
   return [
-    ...(own.length === 0 ? ['your clauses stay as they are'] : own),
+    ...(own.length === 0 ? ['what you wrote stays as it is'] : own),
     ...(generated === 0 ? [] : [`added or changed: ${counted(generated, 'generated clause')}`]),
   ];
 }
 
 /** Says what becomes of one of the user's clauses. Returns null if nothing happens to it. */
 function fateOf(
-  { role, text, source }: PlacedClause,
+  { role, text, head, source }: PlacedClause,
   old: readonly PlacedClause[],
   now: readonly PlacedClause[],
 ): string | null {
@@ -111,7 +113,9 @@ function fateOf(
   if (target !== undefined) {
     return `${staying.length === 0 ? 'moved' : 'partly moved'} from \`${role}\` to \`${target}\``;
   }
-  return staying.some((each) => each.text === text) ? null : `rewritten in \`${role}\``;
+  if (staying.some((each) => each.text === text)) return null;
+  const isStillDerived = now.some((each) => each.role === role && each.head === head);
+  return `${isStillDerived ? 'rewritten in' : 'removed from'} \`${role}\``;
 }
 
 function channelTexts({ original, before, after, namesMax }: Compared): readonly string[] {

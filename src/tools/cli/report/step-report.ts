@@ -3,8 +3,9 @@
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { counted } from '../../../base/counted.ts';
 import { printProgram } from '../../../language/ir/print/program.ts';
-import type { QueryRecord, TraceStep } from '../../../language/plan/document.ts';
+import type { PlanDocument, QueryRecord } from '../../../language/plan/document.ts';
 import { actionOf, batchText, costRows, sidesOf } from '../../../language/plan/step-summary.ts';
+import { usesSourceNames } from '../../../optimizer/advice/cause.ts';
 import type { LoadedPlan } from '../../api/load.ts';
 import { fitTable, indented, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
@@ -13,7 +14,7 @@ import { changeTexts } from './step-changes.ts';
 import { throughput } from './trace-report.ts';
 
 /** The most lines of each list. With the other lines of the report, they fill one screen. */
-const linesMax = { changes: 10, proof: 7, assumptions: 4 };
+const linesMax = { changes: 8, proof: 7, assumptions: 4 };
 
 /** Formats the step at a 0-based index. A `full` report cuts no list, and ends with the diff. */
 export function stepReport(
@@ -48,7 +49,7 @@ export function stepReport(
     ...indented(table.lines),
     '',
     ...field('Batch size', [batchText(document, index)], columns),
-    ...list('Proof', proofTexts(step, document.trace[index - 1], full), linesMax.proof),
+    ...list('Proof', proofTexts(document, index, full), linesMax.proof),
     ...list('Assumes', assumptions, linesMax.assumptions),
     ...ending,
   ]);
@@ -64,30 +65,30 @@ function shortField(label: string, texts: readonly string[], columns: number, ma
 }
 
 /** States what remains open, and what Z3 proved. A `full` report names the script of each query. */
-function proofTexts(
-  { open, obligations }: TraceStep,
-  previous: TraceStep | undefined,
-  full: boolean,
-): readonly string[] {
+function proofTexts(document: PlanDocument, index: number, full: boolean): readonly string[] {
+  const { status, open, obligations } = sidesOf(document, index).step;
+  if (status === 'certified' && obligations.length === 0) {
+    return ['the checker has compared the two texts, and needed no solver'];
+  }
   const proved = obligations.filter(({ verdict }) => verdict === 'proved');
   const count = `Z3 proved ${proved.length} of ${counted(obligations.length, 'obligation')}`;
-  const claims = full ? obligations.map(queryText) : outline(proved, previous?.obligations);
+  const claims = full ? obligations.map(queryText) : outline(proved, document, index);
   return [
     ...open.map((text) => `not proved: ${text}`),
-    claims.length === 0 ? count : `${count}:`,
+    claims.length === 0 ? count : `${count} (trivial and repeated ones are not counted):`,
     ...claims.map((claim) => `- ${claim}`),
   ];
 }
 
 /**
  * Orders claims so that the first few outline the argument: one of each lemma, then the others.
- * Those that the step before has proved too come last, because they say least about this one.
+ * A claim comes last if it is about generated names, or if the step before has proved it too.
  */
-function outline(queries: readonly QueryRecord[], earlier: readonly QueryRecord[] = []): string[] {
-  const known = new Set(earlier.map(({ claim }) => claim));
-  const fresh = queries.filter(({ claim }) => !known.has(claim));
-  const firsts = fresh.filter((each) => each === fresh.find(({ lemma }) => lemma === each.lemma));
-  return [...new Set([...firsts, ...fresh, ...queries])].map(({ claim }) => claim);
+function outline(queries: readonly QueryRecord[], { trace, program }: PlanDocument, index: number) {
+  const known = new Set(trace[index - 1]?.obligations.map(({ claim }) => claim));
+  const main = queries.filter(({ claim }) => !known.has(claim) && usesSourceNames(claim, program));
+  const firsts = main.filter((each) => each === main.find(({ lemma }) => lemma === each.lemma));
+  return [...new Set([...firsts, ...main, ...queries])].map(({ claim }) => claim);
 }
 
 function queryText({ lemma, claim, verdict, solver, id }: QueryRecord): string {

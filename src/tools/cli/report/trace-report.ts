@@ -5,6 +5,7 @@ import { percent, rate } from '../../../base/figures.ts';
 import type { RejectedRewrite } from '../../../base/search-record.ts';
 import { CERTIFICATE_CONDITION } from '../../../base/search-record.ts';
 import type { PlanDocument, TraceStep } from '../../../language/plan/document.ts';
+import { processesOf } from '../../../language/plan/machines.ts';
 import { usesSourceNames } from '../../../optimizer/advice/cause.ts';
 import { fitTable, indented, labelled, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
@@ -97,11 +98,10 @@ export function whyReport(document: PlanDocument, roleName: string, stream: Stre
     role.utilization === undefined
       ? ''
       : `, busy ${Math.round(role.utilization * 100)}% of the time at the predicted throughput`;
-  const size = `${counted(role.instances * role.of * (role.groups ?? 1), 'machine')}${use}`;
+  const size = `${counted(processesOf([role]), 'process', 'processes')}${use}`;
   let history = `was ${originText(role)}`;
   if (steps.length === 0) history = 'is unchanged';
-  else if (document.original.roles.some(({ name }) => name === roleName))
-    history = 'is what remains of the original role';
+  else if (document.original.roles.some(({ name }) => name === roleName)) history = 'was changed';
   const head = `${roleName} ${history}: ${size}`;
   const stepLines = steps.flatMap((number) => {
     const step = document.trace[number - 1];

@@ -1,6 +1,7 @@
 /**
- * Certifies the steps that a rule makes on random programs (docs/explanations/testing.md#fuzzing). No such step
- * may fail its argument, and `verify` must find no difference in one that is certified.
+ * Certifies the steps that a rule makes on random programs (docs/explanations/testing.md#fuzzing).
+ * No such step may fail its argument, and `verify` must find no difference in one that is
+ * certified.
  */
 import { Prng } from '../../../../src/base/prng.ts';
 import type { Rule } from '../../../../src/optimizer/rewrite/rule.ts';

@@ -1,4 +1,6 @@
-/** Follows docs/guides/deploy.md in a sandbox. The integration test and the benchmark share this. */
+/**
+ * Follows docs/guides/deploy.md in a sandbox. The integration test and the benchmark share this.
+ */
 
 import { defined } from '../../../../src/base/assert.ts';
 import { root } from '../../../support/files.ts';

@@ -1,7 +1,8 @@
 /**
  * Hostile peers, forged requests, overload and mismatched plans, over real sockets
- * (docs/explanations/testing.md#fault-injection). TLS is off, so that raw bytes reach the frame reader as they
- * would from a peer with a valid certificate. `attacks.test.ts` covers peers without one.
+ * (docs/explanations/testing.md#fault-injection). TLS is off, so that raw bytes reach the frame
+ * reader as they would from a peer with a valid certificate. `attacks.test.ts` covers peers without
+ * one.
  */
 import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';

@@ -10,7 +10,7 @@ import { freshFolder } from '../../../tools/cli/support.ts';
 import { isAlive } from '../support/cluster.ts';
 import { pause } from './fault-cluster.ts';
 
-const argv = ['run', 'voting.ir', '--set', 'participants=1', '--load', '4', '--json'];
+const argv = ['run', 'voting.ir', '--set', 'participants=1', '--clients', '4', '--json'];
 
 class Run {
   readonly child: ChildProcessWithoutNullStreams;

@@ -77,7 +77,7 @@ async function startHttp(
       peers: join(folder, 'peers.json'),
       credentials: isSecure ? identity : null,
       functions,
-      // Without credentials, any ids will do that neither `--load` nor applications start from.
+      // Without credentials, any ids will do that neither `--clients` nor applications start from.
       ...(isSecure ? {} : { ids: { first: 2 ** 30, last: 2 ** 30 + 1023 } }),
     },
     listen: { kind: 'tcp', host: '127.0.0.1', port },

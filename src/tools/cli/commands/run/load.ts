@@ -1,5 +1,5 @@
 /**
- * Generates the program's workload for `run --load`, with closed-loop clients in a child process.
+ * Generates the program's workload for `run --clients`, with closed-loop clients in a child process.
  */
 
 import { join } from 'node:path';

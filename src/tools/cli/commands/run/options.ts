@@ -17,7 +17,7 @@ export interface RunFlags extends RuntimeFlags, Omit<AutoscaleFlags, 'functions'
   readonly port?: string;
   readonly http?: string;
   readonly for?: string;
-  readonly load?: string;
+  readonly clients?: string;
   readonly folder?: string;
   readonly json: boolean;
 }
@@ -40,7 +40,7 @@ export async function readRunFlags(flags: RunFlags): Promise<Result<RunOptions, 
     port: optional(flags.port, (text) => readInteger('--port', text, 1, 65_535)),
     http: optional(flags.http, (text) => readInteger('--http', text, 0, 65_535)),
     seconds: optional(flags.for, (text) => readInteger('--for', text, 1, 1_000_000)),
-    load: optional(flags.load, (text) => readInteger('--load', text, 1, 100_000)),
+    load: optional(flags.clients, (text) => readInteger('--clients', text, 1, 100_000)),
     runtime: await readRuntimeFlags(flags),
   });
   if (parsed.kind === 'err') return err(inputError(...parsed.error));

@@ -1,4 +1,5 @@
-//! The built-in functions of docs/reference/language.md. An overloaded one is named after its first argument.
+//! The built-in functions of docs/reference/language.md. An overloaded one is named after its first
+//! argument.
 
 use std::any::Any as Downcast;
 use std::panic::{AssertUnwindSafe, catch_unwind};

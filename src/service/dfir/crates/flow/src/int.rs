@@ -1,4 +1,5 @@
-//! Checked arithmetic on integers of magnitude below 2^53 (docs/reference/language.md#partial-operations).
+//! Checked arithmetic on integers of magnitude below 2^53
+//! (docs/reference/language.md#partial-operations).
 
 use crate::context::Undefined;
 

@@ -1,7 +1,7 @@
 //! The interface between the host and the code of a role.
 //!
-//! Facts cross it in their wire encoding (docs/reference/clients.md#the-wire-format), which is canonical. The
-//! host is therefore compiled once for all programs.
+//! Facts cross it in their wire encoding (docs/reference/clients.md#the-wire-format), which is
+//! canonical. The host is therefore compiled once for all programs.
 
 /// A list of encoded facts in one buffer.
 #[derive(Clone, Debug, Default)]

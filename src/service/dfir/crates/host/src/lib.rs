@@ -1,5 +1,6 @@
 //! Runs one node of a compart deployment, with the same wire format, files, authentication and
-//! metrics as a Node.js process (docs/reference/dfir.md#the-host). The generated `main` calls [`main`].
+//! metrics as a Node.js process (docs/reference/dfir.md#the-host). The generated `main` calls
+//! [`main`].
 
 mod clock;
 mod disk;

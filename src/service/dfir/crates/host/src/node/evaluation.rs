@@ -144,7 +144,8 @@ impl Node {
             if let (Some(log), Some(changes)) = (&mut self.log, &tick.changes) {
                 log.append(changes);
                 // The other processes of a member outlive this one for a while. They must never act
-                // on a tick whose flush may still be lost (docs/explanations/arguments.md#real-crashes).
+                // on a tick whose flush may still be lost
+                // (docs/explanations/arguments.md#real-crashes).
                 needed += u64::from(self.membership.has_siblings());
             }
             if self.held.is_empty() && needed <= flushed {

@@ -1,4 +1,5 @@
-//! Validates encoded values by their type, without decoding them (docs/reference/clients.md#encoding).
+//! Validates encoded values by their type, without decoding them
+//! (docs/reference/clients.md#encoding).
 
 use super::{Decoded, Malformed, Reader};
 use std::cmp::Ordering;
