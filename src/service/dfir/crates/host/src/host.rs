@@ -78,8 +78,7 @@ pub async fn serve(
         }
         Mode::Standalone(addresses) => {
             if env.me.is_unwitnessed && env.volume.starts == 1 {
-                let advice =
-                    "no durable peer would notice if it replaced a lost one (docs/reference/runtime.md)";
+                let advice = "no durable peer would notice if it replaced a lost one (docs/reference/runtime.md)";
                 env.logger.warn(
                     json!({ "folder": settings.folder }),
                     &format!("starting with an empty folder; {advice}"),
