@@ -27,7 +27,7 @@ export function changeTexts(
   const before = index === 0 ? original.program : programAfter(document, index - 1);
   const after = programAfter(document, index);
   if (before === null || after === null) return ['unknown, because the text of a step is damaged'];
-  const compared = { original, before, after, namesMax: full ? Infinity : 6 };
+  const compared = { original, before, after, namesMax: full ? Infinity : 4 };
   return [...processTexts(document, index), ...clauseTexts(compared), ...channelTexts(compared)];
 }
 
@@ -114,8 +114,12 @@ function fateOf(
     return `${staying.length === 0 ? 'moved' : 'partly moved'} from \`${role}\` to \`${target}\``;
   }
   if (staying.some((each) => each.text === text)) return null;
-  const isStillDerived = now.some((each) => each.role === role && each.head === head);
-  return `${isStillDerived ? 'rewritten in' : 'removed from'} \`${role}\``;
+  // A clause that has changed much is no longer recognized, so its head shows where it went.
+  const deriving = (clauses: readonly PlacedClause[]): readonly string[] =>
+    clauses.filter((each) => each.head === head).map((each) => each.role);
+  if (deriving(now).includes(role)) return `rewritten in \`${role}\``;
+  const heir = deriving(now).find((name) => !deriving(old).includes(name));
+  return heir === undefined ? `removed from \`${role}\`` : `moved from \`${role}\` to \`${heir}\``;
 }
 
 function channelTexts({ original, before, after, namesMax }: Compared): readonly string[] {

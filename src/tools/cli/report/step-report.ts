@@ -14,7 +14,7 @@ import { changeTexts } from './step-changes.ts';
 import { throughput } from './trace-report.ts';
 
 /** The most lines of each list. With the other lines of the report, they fill one screen. */
-const linesMax = { changes: 8, proof: 7, assumptions: 4 };
+const linesMax = { changes: 9, proof: 6, assumptions: 3 };
 
 /** Formats the step at a 0-based index. A `full` report cuts no list, and ends with the diff. */
 export function stepReport(
@@ -86,7 +86,8 @@ function proofTexts(document: PlanDocument, index: number, full: boolean): reado
  */
 function outline(queries: readonly QueryRecord[], { trace, program }: PlanDocument, index: number) {
   const known = new Set(trace[index - 1]?.obligations.map(({ claim }) => claim));
-  const main = queries.filter(({ claim }) => !known.has(claim) && usesSourceNames(claim, program));
+  const distinct = [...new Map(queries.map((each) => [each.claim, each])).values()];
+  const main = distinct.filter(({ claim }) => !known.has(claim) && usesSourceNames(claim, program));
   const firsts = main.filter((each) => each === main.find(({ lemma }) => lemma === each.lemma));
   return [...new Set([...firsts, ...main, ...queries])].map(({ claim }) => claim);
 }
