@@ -10,7 +10,7 @@ test.each([
   [['--durability', 'always'], 'there is no durability `always`'],
   [['--batching', 'some'], 'there is no batching `some`'],
   [['--for', '0'], '--for'],
-  [['--clients', 'many'], '--load'],
+  [['--clients', 'many'], '--clients'],
   [['--port', '70000'], '--port'],
   [['--port', '65534'], 'at most 65532, because each of the 4 processes needs its own port'],
   [['--set', 'participants=no'], '--set'],
