@@ -58,9 +58,9 @@ export function addBatchedLog(
   role: string,
   options: BatchOptions,
 ): CommandLog {
-  const { log, template, design, layout, isQualified } = options;
-  const commands: Type = { kind: 'string', packs: layout.type };
-  const payload: Type = { kind: 'tuple', items: [INT, INT, INT, INT, commands, INT] };
+  const { log, template, design, layout, isQualified, inputs, commands, state } = options;
+  const packed: Type = { kind: 'string', packs: layout.type };
+  const payload: Type = { kind: 'tuple', items: [INT, INT, INT, INT, packed, INT] };
   const group = addLog(expansion, log, { role, payload, isQualified });
   // Embedded batchers last as long as the entry role, without which the log stops too.
   const room = design.embedsBatchers ? membersOf(expansion.program, group.entry) : Infinity;
@@ -90,7 +90,8 @@ export function addBatchedLog(
   });
   const routes = routesOf(expansion, options);
   const roles = { role, batcher: name('batcher'), entry: group.entry };
-  const parts = { ...roles, batchers, batchersMin, groups, routes, name, ...commandsOf(options) };
+  const reads = inputs.flatMap((input, tag) => (design.reads?.includes(input.name) ? [tag] : []));
+  const parts = { ...roles, batchers, batchersMin, groups, routes, name, commands, reads, state };
   addCommands(expansion, parts, options);
   const shared = Object.fromEntries(sharedWithReplica.map((each) => [each, name(each)]));
   const origin = rowOf(relationOf(expansion.role(role), name('origin')));
@@ -116,17 +117,6 @@ export function addBatchedLog(
         expansion.program = inGroups(expansion, family, groups, design.keys ?? {});
     },
   };
-}
-
-function commandsOf({
-  design,
-  inputs,
-  commands,
-  state,
-}: BatchOptions): Pick<ServiceParts, 'reads' | 'writes' | 'state'> {
-  const isRead = (tag: number): boolean => design.reads?.includes(at(inputs, tag).name) === true;
-  const reads = commands.flatMap((relation, tag) => (isRead(tag) ? [{ tag, relation }] : []));
-  return { reads, writes: commands.filter((_, tag) => !isRead(tag)), state };
 }
 
 /** The inputs without a route belong to the sessions. */

@@ -18,10 +18,10 @@ export interface ServiceParts {
    * a generated channel whose facts have no key.
    */
   readonly routes: ReadonlyMap<string, readonly Expression[] | null>;
-  /** The commands that travel in markers: their tags, and the relations that the role reads. */
-  readonly reads: readonly { readonly tag: number; readonly relation: string }[];
-  /** The relations through which the role reads its other commands. */
-  readonly writes: readonly string[];
+  /** The relation through which the role reads each command, by the command's tag. */
+  readonly commands: readonly string[];
+  /** The tags of the commands that travel in markers. */
+  readonly reads: readonly number[];
   /** The relations that all replicas must keep equal. */
   readonly state: readonly string[];
   /** Returns the name that a declaration of `std/batched.ir` has in the program. */

@@ -1,6 +1,6 @@
 /** Makes the send clauses of a role derive relations, so that a template decides what is sent. */
 
-import { plain, variables } from '../ir/build.ts';
+import { holds, lacks, next, now, plain, variables } from '../ir/build.ts';
 import { type Clause, plainArguments } from '../ir/clause.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
 import { type Expression, int } from '../ir/expression.ts';
@@ -34,25 +34,39 @@ export function divertSends(
   expansion.change(role, ({ clauses }) => ({ clauses: clauses.map(diverted) }));
 }
 
-/** Makes the send clauses of the channels derive the ports `onEvent` and `onState` instead. */
+/**
+ * Makes the send clauses of the channels derive the port `sends` instead. A clause that reads only
+ * state sends when its head becomes derivable, unless the relation `silent` holds in that tick.
+ */
 export function divertMessages(
   expansion: Expansion,
   role: string,
   channels: readonly Channel[],
+  silent: string | null = null,
 ): Diverted {
   const ports: Record<string, string> = {};
   const rows = channels.map((channel): Row => {
     const { name } = channel;
-    const columns = boxLattices(expansion, role, channel);
-    const row = { name, columns: addressedColumns({ columns }, channel.to), key: [] };
-    const port = (prefix: string): string => {
-      const relation = expansion.addStandIn(role, prefix, name, row.columns);
-      ports[copyName(prefix, row)] = relation;
-      return relation;
-    };
+    const columns = addressedColumns(
+      { columns: boxLattices(expansion, role, channel) },
+      channel.to,
+    );
+    const sends = expansion.addStandIn(role, 'sends', name, columns);
+    const onState = expansion.addStandIn(role, 'onState', name, columns);
+    const wasOnState = expansion.addRelation(role, `wasOnState_${name}`, columns);
     const events = eventRelations(expansion.program, expansion.role(role));
-    divertSends(expansion, role, name, port('onEvent'), (clause) => isEventClause(clause, events));
-    divertSends(expansion, role, name, port('onState'));
+    divertSends(expansion, role, name, sends, (clause) => isEventClause(clause, events));
+    divertSends(expansion, role, name, onState);
+
+    const message = variables(namesOf(columns));
+    const isNew = [holds(onState, message), lacks(wasOnState, message)];
+    const edge = [
+      now(sends, message, silent === null ? isNew : [...isNew, lacks(silent, [])]),
+      next(wasOnState, message, [holds(onState, message)]),
+    ];
+    expansion.addClauses(role, edge, name);
+    const row = { name, columns, key: [] };
+    ports[copyName('sends', row)] = sends;
     return row;
   });
   return { rows, ports };

@@ -52,12 +52,14 @@ export function addUndo(expansion: Expansion, role: string, template: Module, er
 
   const state = divertState(expansion, role);
   const outputs = outboundChannels(program, role);
-  const messages = divertMessages(expansion, role, outputs);
+  const undone = expansion.addRelation(role, 'undone', []);
+  // The messages of a restored state were sent when it first held.
+  const messages = divertMessages(expansion, role, outputs, undone);
   const requests = onceChannels(program, role);
   const [first] = requests;
   const row: Row = { name: 'request', columns: first?.columns.slice(0, 2) ?? [], key: [] };
   const instance = expansion.instantiate(template, {
-    existing: { server: role, faulty, ...state.ports, ...messages.ports },
+    existing: { server: role, faulty, undone, ...state.ports, ...messages.ports },
     rows: { Row: state.rows, Message: messages.rows, Caller: first === undefined ? [] : [row] },
   });
   const cause = 'the role does not settle within `commandTicksMax` ticks';

@@ -25,7 +25,7 @@ export function isRead(
 ): Formula {
   const of = { kind: 'variable', name: `v${column}` } as const;
   const [tag] = evaluateOn(tick, relation, [{ kind: 'component', of, index: 0 }], fact);
-  return or(reads.map((read) => equal(defined(tag, 'a command has a tag'), integer(read.tag))));
+  return or(reads.map((read) => equal(defined(tag, 'a command has a tag'), integer(read))));
 }
 
 /** Compares a tick that executes reads with one that executes nothing, in any state. */
@@ -37,8 +37,8 @@ export function claimReadsKeepState(proof: Proof, program: Program, parts: Servi
     reachable(names, (name) => derivedFrom(instant, name));
   const ofCommands = downstream([execute]);
   // Only an aggregate that no other command reaches may differ. All others are shown to be equal.
-  const ofReads = downstream(parts.reads.map(({ relation }) => relation));
-  const ofOthers = downstream(parts.writes);
+  const ofReads = downstream(parts.commands.filter((_, tag) => parts.reads.includes(tag)));
+  const ofOthers = downstream(parts.commands.filter((_, tag) => !parts.reads.includes(tag)));
   const mayDiffer = (name: string): boolean => ofReads.has(name) && !ofOthers.has(name);
 
   const tickWith = (label: string, executed: (tick: Tick) => FactSet): Tick => {
