@@ -2,8 +2,6 @@
 import { EvaluationAbort } from './fault.ts';
 import type { Value } from './value.ts';
 
-export const overflowMessage = 'an integer exceeds 2^53';
-
 /** Returns the value as an integer, or aborts the tick. */
 export function integer(value: Value): number {
   if (typeof value === 'number') return value;
@@ -21,7 +19,7 @@ export function divisor(value: Value): number {
 export function exact(value: number): number {
   // Adding 0 turns the -0 of `0 * -1` into 0.
   if (Number.isSafeInteger(value)) return value + 0;
-  throw new EvaluationAbort('expression', overflowMessage);
+  throw new EvaluationAbort('expression', 'an integer exceeds 2^53');
 }
 
 /** Divides and rounds down. The rounding of the quotient never reaches the next integer. */

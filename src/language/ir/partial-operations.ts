@@ -17,32 +17,31 @@ export function undefinedCase(
   of: Expression,
   isTotalExtern: (name: string) => boolean = () => false,
 ): string | null {
-  return undefinedCases(program, of, isTotalExtern)[0] ?? null;
+  const [first = null] = undefinedCases(program, of, isTotalExtern);
+  return first;
 }
 
 /** Like `undefinedCase`, but describes each partial operation, operands first. */
-export function undefinedCases(
+export function* undefinedCases(
   program: Program,
   of: Expression,
   isTotalExtern: (name: string) => boolean = () => false,
-): readonly string[] {
-  if (isCallOf('defined', of)) return [];
-  const casesOf = (each: Expression) => undefinedCases(program, each, isTotalExtern);
-  const cases = subexpressions(of).flatMap(casesOf);
+): Generator<string> {
+  if (isCallOf('defined', of)) return;
+  for (const operand of subexpressions(of)) yield* undefinedCases(program, operand, isTotalExtern);
   if (of.kind === 'binary') {
     const { operator, right } = of;
     if (operator === '/' || operator === '%') {
-      if (!isNonZero(program, right)) cases.push(`\`${operator}\` divides by zero`);
+      if (!isNonZero(program, right)) yield `\`${operator}\` divides by zero`;
     } else if (['+', '-', '*'].includes(operator) && !isSmall(of)) {
-      cases.push(`\`${operator}\` overflows`);
+      yield `\`${operator}\` overflows`;
     }
   }
   // All other built-in functions are total.
-  if (isCallOf('single', of)) cases.push('`single` fails');
+  if (isCallOf('single', of)) yield '`single` fails';
   const called = program.functions.find(({ name }) => of.kind === 'call' && name === of.function);
-  if (called?.body) cases.push(...casesOf(called.body));
-  else if (called && !isTotalExtern(called.name)) cases.push(`\`${called.name}\` fails`);
-  return cases;
+  if (called?.body) yield* undefinedCases(program, called.body, isTotalExtern);
+  else if (called && !isTotalExtern(called.name)) yield `\`${called.name}\` fails`;
 }
 
 /** Checks whether some expression of the literal may be undefined. */

@@ -193,9 +193,8 @@ export function faultsOf(
   }
   const fails = is(not(isDefined(operations)));
   const relation = expansion.addRelation(role, 'faults', []);
-  const cause = [...new Set(operations.flatMap((each) => undefinedCases(program, each)))].join(
-    ' or ',
-  );
+  const cases = new Set(operations.flatMap((each) => [...undefinedCases(program, each)]));
+  const cause = [...cases].join(' or ');
   expansion.faultTests.push({ role, relation, cause, origin: clause.id });
   return [
     ...bodies.map((body) => now(relation, [], [...body, fails], clause.id)),

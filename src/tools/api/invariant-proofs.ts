@@ -5,7 +5,6 @@
 
 import { defined } from '../../base/assert.ts';
 import { counted } from '../../base/counted.ts';
-import { overflowMessage } from '../../engine/exec/arithmetic.ts';
 import { defaultSimulationOptions, simulate } from '../../engine/sim/simulate.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { openProgram } from '../../language/replication/contract.ts';
@@ -33,9 +32,9 @@ export async function declaredProofs(checked: Checked, signal: AbortSignal): Pro
   for (const log of logs) {
     const closed = contractOf(checked, log.name).program;
     const open = openProgram(log, closed);
-    // An assumption that the first run breaks would make the proof vacuous.
+    // If an expression fails in the first run, the assumption could make the proof vacuous.
     const { fault } = simulate(closed, { ...defaultSimulationOptions, commands: 10 });
-    const runs = fault?.message.includes(overflowMessage) ? 'all' : 'without overflow';
+    const runs = fault?.kind === 'expression' ? 'all' : 'without overflow';
     const proofs = await invariantProofs(open, signal, closed, runs);
     const obligations = proofs.obligations.map((each) => ({ ...each, log: log.name }));
     const others = namesOf(closed.invariants.filter((each) => !open.invariants.includes(each)));

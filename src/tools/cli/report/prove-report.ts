@@ -106,7 +106,7 @@ function invariantsSentence({ obligations, assumptions = [] }: Proofs): string {
   const refuted = countVerdict(obligations, 'refuted');
   if (refuted > 0) return `${refuted} of ${total} ${be(refuted)} violated in a run.`;
   const proved = countVerdict(obligations, 'proved');
-  const runs = assumptions.length === 0 ? 'every run' : 'every run without overflow';
+  const runs = assumptions.length === 0 ? 'every run' : 'every run that meets the assumptions';
   const rest = proved === obligations.length ? '' : ', and none is refuted';
   return `${proved} of ${total} ${be(obligations.length === 1 ? 1 : proved)} proved for ${runs}${rest}.`;
 }
