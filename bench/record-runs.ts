@@ -7,12 +7,10 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { at } from '../src/base/assert.ts';
-import { sum } from '../src/base/collections.ts';
 import type { BenchDocument } from '../src/service/measure/bench-document.ts';
 import { currentCommit } from './commit.ts';
 import { type Series, seriesFile } from './results/data.ts';
@@ -32,33 +30,17 @@ function runOnce(): BenchDocument {
   }
 }
 
-/** Returns the clock ticks of all cores, and those that a hypervisor took. Null without `/proc`. */
-function cpuTicks(): { readonly total: number; readonly stolen: number } | null {
-  if (!existsSync('/proc/stat')) return null;
-  // proc_stat(5): the eighth figure is `steal`, and the later ones repeat parts of the first two.
-  const ticks = readFileSync('/proc/stat', 'utf8').split(/\s+/).slice(1, 9).map(Number);
-  return { total: sum(ticks), stolen: at(ticks, 7) };
-}
-
-function stealSince(before: ReturnType<typeof cpuTicks>): { readonly stealPercent?: number } {
-  const after = cpuTicks();
-  if (before === null || after === null) return {};
-  const share = (after.stolen - before.stolen) / (after.total - before.total);
-  return { stealPercent: Number((100 * share).toFixed(1)) };
-}
-
 function record(count: number): void {
   const commit = currentCommit();
   const save = seriesFile.startEntry();
   const runs: Series['runs'][number][] = [];
   while (runs.length < count) {
-    const ticks = cpuTicks();
     const { ratio, verdict, original, optimized, groups, measured } = runOnce();
     const obstacles = measured.obstacles.length > 0 && { obstacles: measured.obstacles };
     // Rounding up could turn a miss of a threshold into a pass.
     const roundedDown = Math.floor(100 * ratio.capacity) / 100;
     const interval = ratio.interval && { interval: ratio.interval };
-    runs.push({ ratio: roundedDown, ...interval, verdict, ...obstacles, ...stealSince(ticks) });
+    runs.push({ ratio: roundedDown, ...interval, verdict, ...obstacles });
     console.log(runs.at(-1), ...measured.notes);
     save({
       command: args.join(' '),

@@ -24,8 +24,6 @@ interface Run {
   readonly interval?: readonly number[];
   /** The reasons for an `inconclusive` verdict. */
   readonly obstacles?: readonly string[];
-  /** The part of the machine's time that a hypervisor took. */
-  readonly stealPercent?: number;
 }
 
 /** A list holds repeated measurements of one figure. */
