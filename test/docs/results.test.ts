@@ -50,6 +50,7 @@ test('the page has every default plan that differs from its original, with its p
 test('the tolerance covers the median error of the gains outside the fit', () => {
   const gains = defaultPlans.map((command) => latestGain(command));
   const errors = gains.map((gain) => Math.abs(gain.predicted / gain.median - 1));
+  expect(errors.length).toBeGreaterThan(10);
   expect(nodeModel.tolerance).toBeGreaterThanOrEqual(median(errors));
 });
 

@@ -9,9 +9,11 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { defaultExecLimits } from '../../../src/engine/exec/node-code.ts';
 import type { Fact } from '../../../src/engine/exec/value.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
+import { divergenceCause } from '../../../src/language/ir/rejection.ts';
 import { defaultRuntimeLimits } from '../../../src/service/runtime/limits.ts';
 import type { DeploymentOptions } from '../../../src/service/runtime/supervisor/deployment-options.ts';
 import { systemClock } from '../../../src/service/wire/sockets.ts';
+import { RunView } from '../../../src/tools/cli/commands/run/view.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
@@ -270,4 +272,30 @@ test('all processes exit when the supervisor dies', soak, async () => {
   while (pids.some(isAlive)) {
     await new Promise<void>((resolve) => void systemClock.after(20, resolve));
   }
+});
+
+test('the supervisor reports a divergence once, even after an earlier fault', soak, async () => {
+  // The server reports its own faults on the channel that the templates of a replica use.
+  const cluster = await started(`role client external
+    role server {
+      replica_fault@me(cause) :~ req(_, _, cause)
+      reply@c(id) :~ req(c, id, _)
+    }
+    channel req(c: client, id: int, cause: string): client -> server
+    channel reply(id: int): server -> client
+    channel replica_fault(cause: string): server -> server`);
+  const view = new RunView(cluster.supervisor, null, () => systemClock.now());
+  const lines: string[] = [];
+  for (const [id, cause] of ['a test fails', divergenceCause, divergenceCause].entries()) {
+    const message = { channel: 'req', fact: [0, id, cause], members: 1 };
+    await cluster.request(message, { channel: 'reply', client: 0, id });
+    await cluster.until(([server]) => server?.faults?.latest.includes(cause) === true);
+    await cluster.until(([server]) => (server?.faults?.count ?? 0) > id);
+    lines.push(view.line());
+  }
+  expect(lines.map((line) => line.includes('1 of 1 up, 1 diverged'))).toEqual([false, true, true]);
+  expect(cluster.events.filter((event) => event.includes(' fault: '))).toEqual([
+    expect.stringContaining('a test fails'),
+    expect.stringContaining('has diverged'),
+  ]);
 });
