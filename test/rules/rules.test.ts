@@ -67,7 +67,7 @@ const roomy = { statesMax: 300_000, statesPerSearchMax: 300_000 };
 const expectedSummaries: Readonly<Record<string, readonly string[]>> = {
   relay: ['relays `put`, `get` and does everything else behind the relay'],
   alias: ['sends `copy` from a process of its own'],
-  'decouple/mutually-independent': ['`votes`, `tally`, `reply` on a process of its own'],
+  'decouple/mutually-independent': ['derives `votes`, `tally`, `reply` in a process of its own'],
   'decouple/functional': ['sends `copy` from a process of its own'],
   'decouple/monotonic': ['sends `told` from a process that keeps copies of `asked`, `known`'],
   'decouple/state-machine': ['sends `sum` from a process that gets `accepted`, `ask` in batches'],

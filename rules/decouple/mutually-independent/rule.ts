@@ -84,7 +84,7 @@ function moveGroup(site: Site, group: readonly KnownClause[]): Proposal {
     move: group,
     relayed: [],
     forwards: [],
-    summary: `${quotedList(heads)} on a process of its own`,
+    summary: `derives ${quotedList(heads)} in a process of its own`,
   };
 }
 

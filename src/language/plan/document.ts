@@ -368,6 +368,7 @@ export interface TraceStep extends StepResult {
   readonly rule: string;
   /** The role that the rule was applied to, as named before the step. */
   readonly at: string;
+  /** What the step does. It starts with a verb, as in "inlines `votes`". */
   readonly summary: string;
   /** The rule's hints for the certificate checker, which validates them (`certify/witness.ts`). */
   readonly witness: unknown;

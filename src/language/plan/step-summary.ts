@@ -6,9 +6,9 @@
 import { defined } from '../../base/assert.ts';
 import { counted } from '../../base/counted.ts';
 import { microseconds } from '../../base/figures.ts';
+import { quotedList } from '../../base/quoted.ts';
 import { timeOf } from './describe.ts';
 import type { DeploymentSummary, PlanDocument, TraceStep } from './document.ts';
-import { asSentence } from './wording.ts';
 
 interface Sides {
   readonly step: TraceStep;
@@ -26,33 +26,54 @@ export function sidesOf({ trace, original }: PlanDocument, index: number): Sides
 
 /** Says in one sentence what a step does to the deployment. */
 export function actionOf(plan: PlanDocument, index: number): string {
+  const { step, before } = sidesOf(plan, index);
+  const action = groupsAction(plan, index) ?? roleAction(plan, index);
+  if (action !== null) return `This step ${action}.`;
+  const roles = [step.at, ...(before?.roles ?? []).map(({ name }) => name)];
+  const namesRole = roles.some((name) => step.summary.includes(`\`${name}\``));
+  return `${namesRole ? 'This step' : `At \`${step.at}\`, this step`} ${step.summary}.`;
+}
+
+/** Describes a step that divides a replicated role among groups. Returns null for any other. */
+function groupsAction(plan: PlanDocument, index: number): string | null {
   const { step, before, after } = sidesOf(plan, index);
-  const { at, summary } = step;
   const groupsIn = (side?: DeploymentSummary) =>
-    side?.roles.find(({ name }) => name === at)?.groups;
-  const groups = plan.plan.groups?.find(({ role }) => role === at);
-  if (groups !== undefined && groupsIn(before) !== groupsIn(after)) {
-    const key = groups.partitionKey.join(', ');
-    return `This step divides \`${at}\` by \`${key}\` among ${groups.count} groups, each with a log of its own.`;
-  }
-  const known = new Map(before?.roles.map(({ name, instances }) => [name, instances]));
+    side?.roles.find(({ name }) => name === step.at)?.groups;
+  const groups = plan.plan.groups?.find(({ role }) => role === step.at);
+  if (groups === undefined || groupsIn(before) === groupsIn(after)) return null;
+  const key = groups.partitionKey.join(', ');
+  return `divides \`${step.at}\` by \`${key}\` among ${groups.count} groups, each with a log of its own`;
+}
+
+/** Describes a step that partitions a role, or splits one off. Returns null for any other. */
+function roleAction(plan: PlanDocument, index: number): string | null {
+  const { step, before, after } = sidesOf(plan, index);
+  if (before === undefined) return null;
+  const known = new Map(before.roles.map(({ name, instances }) => [name, instances]));
   const role = after?.roles.find(({ name, instances }) => known.get(name) !== instances);
-  // A batcher is its own origin: it is added, and takes no clauses from another role.
-  const isAdded = role !== undefined && role.origin === role.name && !known.has(role.name);
-  if (role === undefined || before === undefined || isAdded) {
-    const namesRole = [at, ...known.keys()].some((name) => summary.includes(`\`${name}\``));
-    const subject = namesRole ? 'This step' : `At \`${at}\`, this step`;
-    const startsWithVerb = /^[a-z]+s /.test(summary);
-    return startsWithVerb ? `${subject} ${summary}.` : asSentence(summary);
-  }
-  const { name, instances, of, partitionKey } = role;
+  if (role === undefined) return null;
+  const { name, origin, instances, of, partitionKey } = role;
   const processes = `${instances} processes${of > 1 ? ' per member' : ''}`;
   const division = `by \`${partitionKey.join(', ')}\` among ${processes}`;
-  if (known.has(name)) return `This step divides \`${name}\` ${division}.`;
-  const sent = originalChannelsSent(plan, step, name).map((channel) => `\`${channel}\``);
-  const work = sent.length === 0 ? 'a part' : `the work behind ${sent.join(', ')}`;
+  if (known.has(name)) return `divides \`${name}\` ${division}`;
+  // A batcher is its own origin: it is added, and takes no clauses from another role.
+  if (origin === name) return null;
+  const sent = originalChannelsSent(plan, step, name);
+  const work = sent.length === 0 ? 'a part' : `the work behind ${quotedList(sent)}`;
   const divided = instances === 1 ? '' : `, which is divided ${division}`;
-  return `This step moves ${work} from \`${at}\` to the new role \`${name}\`${divided}.`;
+  return `moves ${work} from \`${step.at}\` to the new role \`${name}\`${divided}`;
+}
+
+/**
+ * Returns what the proof of a step assumes. The side conditions of an uncertified step may rest on
+ * any assumption of the plan.
+ */
+export function assumptionsOf(
+  plan: PlanDocument,
+  step: TraceStep,
+  isCertified: boolean,
+): readonly string[] {
+  return isCertified ? (step.assumptions ?? []) : plan.certificate.assumptions;
 }
 
 /** Returns the channels of the original on which a role sends messages after a step. */

@@ -2,6 +2,7 @@
 
 import { at } from '../../base/assert.ts';
 import { grouped } from '../../base/counted.ts';
+import { timeOf } from '../../language/plan/describe.ts';
 import type { Deployment, PlanDocument, Prediction } from '../../language/plan/document.ts';
 import { processesOf } from '../../language/plan/machines.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
@@ -91,13 +92,14 @@ export function benchDocument(
 }
 
 function sideOf(
-  { machines, predicted, roles }: Deployment,
+  deployment: Deployment,
   measured: Measured,
   history: HistoryVerdict | null,
 ): BenchSide {
-  const times = roles.flatMap(({ name, utilization }) =>
-    utilization === undefined ? [] : [[name, (1e6 * utilization) / predicted.throughput] as const],
-  );
+  const { machines, predicted, roles } = deployment;
+  const times = roles
+    .filter(({ utilization }) => utilization !== undefined)
+    .map((role) => [role.name, timeOf(deployment, role)] as const);
   return {
     machines,
     processes: processesOf(roles),

@@ -42,6 +42,12 @@ test('a step that deletes clauses says so, and claims no work of the solver', as
   const { out } = await run('trace', 'latest', '--step', '2');
   expect(out).toContain('removed from `shard`: val (unread.ir:11)');
   expect(out).toContain('needed no solver');
+  const full = await run('trace', 'latest', '--step', '2', '--full');
+  expect(full.out.match(/^ {2}[-+] .*/gm)).toEqual([
+    '  -  relation val(k: int, v: string)',
+    '  -  val(k, v) :+ save(_, _, k, v)',
+    '  -  val(k, v) :+ val(k, v), !save(_, _, k, _)',
+  ]);
 });
 
 test('--why finds the steps that add a batcher and multiply the acceptors', soak, async () => {

@@ -1,19 +1,21 @@
 /** Says what one step moves where. It names the user's clauses, and only counts generated ones. */
 
+import { at } from '../../../base/assert.ts';
 import { groupBy } from '../../../base/collections.ts';
 import { counted } from '../../../base/counted.ts';
+import { memoized } from '../../../base/memoized.ts';
 import type { Clause } from '../../../language/ir/clause.ts';
 import { printClause } from '../../../language/ir/print/clause.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { channelNamed } from '../../../language/ir/schema.ts';
-import type { PlanDocument } from '../../../language/plan/document.ts';
+import type { PlanDocument, TraceStep } from '../../../language/plan/document.ts';
 import { processesOf } from '../../../language/plan/machines.ts';
 import { sourceClause } from '../../../language/plan/source-clause.ts';
 import { sidesOf } from '../../../language/plan/step-summary.ts';
-import { type Checked, loadProgram } from '../../../language/syntax/load.ts';
+import type { Checked } from '../../../language/syntax/load.ts';
 import { isWritten } from '../../../language/syntax/written.ts';
 import { placeOfSpan } from '../../api/clause-places.ts';
-import type { LoadedPlan } from '../../api/load.ts';
+import { type LoadedPlan, loadBounded } from '../../api/load.ts';
 import { nameList } from './common.ts';
 
 /** Returns one sentence per change: first processes, then clauses, then channels. */
@@ -24,8 +26,8 @@ export function changeTexts(
 ): readonly string[] {
   const source = { name: `${document.program.name}.ir`, text: document.program.text };
   const original = { ...texts.original, source };
-  const before = index === 0 ? original.program : programAfter(document, index - 1);
-  const after = programAfter(document, index);
+  const before = index === 0 ? original.program : programAfter(at(document.trace, index - 1));
+  const after = programAfter(at(document.trace, index));
   if (before === null || after === null) return ['unknown, because the text of a step is damaged'];
   const compared = { original, before, after, namesMax: full ? Infinity : 4 };
   return [...processTexts(document, index), ...clauseTexts(compared), ...channelTexts(compared)];
@@ -38,10 +40,11 @@ interface Compared {
   readonly namesMax: number;
 }
 
-function programAfter(document: PlanDocument, index: number): Program | null {
-  const loaded = loadProgram({ name: 'step.ir', text: sidesOf(document, index).step.ir });
+/** A step is the end of one comparison and the start of the next, so it is loaded only once. */
+const programAfter = memoized(({ ir }: TraceStep): Program | null => {
+  const loaded = loadBounded({ name: 'step.ir', text: ir }, {});
   return loaded.kind === 'ok' ? loaded.value.program : null;
-}
+});
 
 function processTexts(document: PlanDocument, index: number): readonly string[] {
   const { before, after } = sidesOf(document, index);

@@ -1,10 +1,18 @@
 /** The report of `trace --step`: what one rewrite changes, what it costs, and what is proved. */
 
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
+import { at } from '../../../base/assert.ts';
+import { groupBy } from '../../../base/collections.ts';
 import { counted } from '../../../base/counted.ts';
 import { printProgram } from '../../../language/ir/print/program.ts';
 import type { PlanDocument, QueryRecord } from '../../../language/plan/document.ts';
-import { actionOf, batchText, costRows, sidesOf } from '../../../language/plan/step-summary.ts';
+import {
+  actionOf,
+  assumptionsOf,
+  batchText,
+  costRows,
+  sidesOf,
+} from '../../../language/plan/step-summary.ts';
 import { usesSourceNames } from '../../../optimizer/advice/cause.ts';
 import type { LoadedPlan } from '../../api/load.ts';
 import { fitTable, indented, wrap } from '../terminal/layout.ts';
@@ -33,8 +41,7 @@ export function stepReport(
     ...costRows(document, index),
   ];
   const table = fitTable(costs, columns - 2, { align: ['left', 'right', 'right'], minColumns: 3 });
-  // The side conditions of an uncertified step may rest on any assumption of the plan.
-  const { assumptions = [] } = step.status === 'certified' ? step : document.certificate;
+  const assumptions = assumptionsOf(document, step, step.status === 'certified');
   const ending = full
     ? ['', ...diffLines(plan, index, style)]
     : field('Next', ['--full adds the diff of the program and all obligations'], columns);
@@ -57,11 +64,13 @@ export function stepReport(
 
 /** Formats as many whole texts as fit into `max` lines, and counts the others. */
 function shortField(label: string, texts: readonly string[], columns: number, max: number) {
-  let lines = field(label, texts, columns);
-  for (let shown = texts.length - 1; lines.length > max && shown >= 0; shown--) {
-    lines = field(label, [...texts.slice(0, shown), `and ${texts.length - shown} more`], columns);
-  }
-  return lines;
+  const all = field(label, texts, columns);
+  if (all.length <= max) return all;
+  const first = (count: number): readonly string[] =>
+    field(label, [...texts.slice(0, count), `and ${texts.length - count} more`], columns);
+  let shown = 0;
+  while (first(shown + 1).length <= max) shown += 1;
+  return first(shown);
 }
 
 /** States what remains open, and what Z3 proved. A `full` report names the script of each query. */
@@ -86,10 +95,10 @@ function proofTexts(document: PlanDocument, index: number, full: boolean): reado
  */
 function outline(queries: readonly QueryRecord[], { trace, program }: PlanDocument, index: number) {
   const known = new Set(trace[index - 1]?.obligations.map(({ claim }) => claim));
-  const distinct = [...new Map(queries.map((each) => [each.claim, each])).values()];
-  const main = distinct.filter(({ claim }) => !known.has(claim) && usesSourceNames(claim, program));
-  const firsts = main.filter((each) => each === main.find(({ lemma }) => lemma === each.lemma));
-  return [...new Set([...firsts, ...main, ...queries])].map(({ claim }) => claim);
+  const main = queries.filter(({ claim }) => !known.has(claim) && usesSourceNames(claim, program));
+  const byLemma = groupBy(main, ({ lemma }) => lemma);
+  const firsts = Array.from(byLemma.values(), (same) => at(same, 0));
+  return [...new Set([...firsts, ...main, ...queries].map(({ claim }) => claim))];
 }
 
 function queryText({ lemma, claim, verdict, solver, id }: QueryRecord): string {
@@ -100,14 +109,14 @@ function queryText({ lemma, claim, verdict, solver, id }: QueryRecord): string {
 /** Formats a unified diff of the program before and after a step. */
 function diffLines(
   { document, original }: LoadedPlan,
-  at: number,
+  index: number,
   style: Style,
 ): readonly string[] {
   const { trace } = document;
-  const before = at === 0 ? printProgram({ ...original, lemmas: [] }) : (trace[at - 1]?.ir ?? '');
-  const after = trace[at]?.ir ?? '';
+  const before = index === 0 ? printProgram({ ...original, lemmas: [] }) : at(trace, index - 1).ir;
+  const after = at(trace, index).ir;
   const name = (step: number): string => (step === 0 ? 'original' : `after step ${step}`);
-  const patch = structuredPatch(name(at), name(at + 1), before, after, undefined, undefined, {
+  const patch = structuredPatch(name(index), name(index + 1), before, after, undefined, undefined, {
     context: 2,
   });
   if (patch.hunks.length === 0) return ['  the program is unchanged'];

@@ -9,7 +9,12 @@ import type {
   PlanDocument,
   TraceStep,
 } from '../../../language/plan/document.ts';
-import { actionOf, batchText, costRows } from '../../../language/plan/step-summary.ts';
+import {
+  actionOf,
+  assumptionsOf,
+  batchText,
+  costRows,
+} from '../../../language/plan/step-summary.ts';
 import { TableHead } from './controls.tsx';
 import { DeploymentDiagram, marksAgainst } from './deployment-diagram.tsx';
 import { positionIn, select, useArrowKeys, type ViewProps } from './route.ts';
@@ -115,8 +120,7 @@ function Certificate(props: { plan: PlanDocument; step: TraceStep; isEdited: boo
   const { plan, step, isEdited } = props;
   const { rule, summary, status, open, obligations } = step;
   const isCertified = status === 'certified' && !isEdited;
-  // The side conditions of an uncertified step may rest on any assumption of the plan.
-  const assumptions = isCertified ? (step.assumptions ?? []) : plan.certificate.assumptions;
+  const assumptions = assumptionsOf(plan, step, isCertified);
   const proved = obligations.filter(({ verdict }) => verdict === 'proved').length;
   const list = (label: string, texts: readonly string[]) =>
     texts.map((text) => (
