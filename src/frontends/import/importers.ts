@@ -1,4 +1,4 @@
-/** The dialects of `optimize import --from`. Each importer is loaded only when it is used. */
+/** The dialects of `optimize import --format`. Each importer is loaded only when it is used. */
 
 import type { Importer } from './importer.ts';
 

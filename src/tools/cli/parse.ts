@@ -52,9 +52,10 @@ function isFlagOrFile(word: string): boolean {
   return /^-|\/|\.(ir|ts)$/.test(word) || locate(word) !== null;
 }
 
-/** Translates the two unlisted spellings that scripts rely on. */
+/** Translates the unlisted spellings that scripts rely on. */
 function respelled({ name }: CommandSpec, words: readonly string[]): readonly string[] {
   if (name === 'run') return words.map((word) => word.replace(/^--load(?==|$)/, '--clients'));
+  if (name === 'import') return words.map((word) => word.replace(/^--from(?==|$)/, '--format'));
   return name === 'emit' ? withFormat(words) : words;
 }
 

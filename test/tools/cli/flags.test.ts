@@ -1,9 +1,11 @@
 /** The catalog of flags, and the spellings that scripts rely on. */
 
 import { expect, test } from 'vitest';
+import { ok } from '../../../src/base/result.ts';
 import { allFlags, planning, resolveFlag } from '../../../src/tools/cli/catalog/command.ts';
 import { flags } from '../../../src/tools/cli/catalog/flags.ts';
 import { commands } from '../../../src/tools/cli/catalog/index.ts';
+import { type BenchFlags, readBenchFlags } from '../../../src/tools/cli/commands/bench/options.ts';
 import { planningWords } from '../../../src/tools/cli/options/planning.ts';
 import { parseCommandLine } from '../../../src/tools/cli/parse.ts';
 import { run } from './support.ts';
@@ -29,6 +31,20 @@ test('every example of the help parses', () => {
 
 test('`run --load` is an unlisted spelling of --clients', () => {
   expect(flagsOf('run a.ir --load 4')).toEqual(flagsOf('run a.ir --clients 4'));
+});
+
+test('`import --from` is an unlisted spelling of --format', () => {
+  expect(flagsOf('import a.rs --from=dfir')).toEqual(flagsOf('import a.rs --format dfir'));
+});
+
+test('bench takes the defaults that its help states, and fractions', async () => {
+  const optionsOf = (line: string) => readBenchFlags(flagsOf(`bench a.ir ${line}`) as BenchFlags);
+  expect(await optionsOf('--duration 1.5 --warmup 35')).toEqual(await optionsOf(''));
+  expect(await optionsOf('--peers p')).toMatchObject(ok({ windowMs: 10_000, warmupMs: 5000 }));
+  expect(await optionsOf('--peers p --warmup 9')).toMatchObject(ok({ warmupMs: 9000 }));
+  for (const duration of ['0', '0.01', 'soon', '']) {
+    expect(await optionsOf(`--duration=${duration}`)).toMatchObject({ kind: 'err' });
+  }
 });
 
 const choice = `--cost machines --machines 9 --target 5k --latency 9 --cores 2 --zones 3

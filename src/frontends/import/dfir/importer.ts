@@ -1,5 +1,5 @@
 /**
- * `import --from dfir`: translates flows in DFIR's surface syntax
+ * `import --format dfir`: translates flows in DFIR's surface syntax
  * (docs/reference/importing.md#dfir).
  */
 

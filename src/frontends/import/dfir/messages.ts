@@ -1,4 +1,4 @@
-/** The diagnostics of `import --from dfir`. */
+/** The diagnostics of `import --format dfir`. */
 
 import { type Diagnostic, defineMessages, type Messages } from '../../../base/diagnostic.ts';
 import { located, type Origin } from '../importer.ts';

@@ -38,14 +38,11 @@ export const flags = {
   'limit-ms': { value: '<ms>', help: 'limit the search time; the plan may then vary between runs' },
 
   // Input and output
-  from: { value: '<source>', help: 'what to convert from' },
+  from: { value: '<folder>', help: 'the folder with the data to convert' },
   to: { value: '<folder>', help: 'a new folder for the converted data' },
   wiring: { value: '<file>', help: 'the roles, channels and workload of the source' },
   out: { value: '<path>', short: 'o', help: 'where to write' },
-  format: {
-    value: '<name>',
-    help: 'ir, json, dot, mermaid, svg, client, service, dfir, kubernetes or compose',
-  },
+  format: { value: '<name>', help: 'the format:' },
   json: { help: 'print one JSON document' },
   verbose: { short: 'v', help: 'print all details' },
   'no-save': { help: 'do not save the run under .compart/runs' },
@@ -84,7 +81,7 @@ export const flags = {
   keys: { value: '<n>', help: 'the most distinct keys in the workload' },
   duration: { value: '<seconds>', help: 'the length of one measurement' },
   repeats: { value: '<n>', help: 'the number of measurements' },
-  warmup: { value: '<seconds>', help: 'the longest warm-up of the smaller side', default: '35' },
+  warmup: { value: '<seconds>', help: 'the longest warm-up of the smaller side' },
   cap: {
     value: '<percent>',
     help: 'the share of a core per process (default: the most that fits)',

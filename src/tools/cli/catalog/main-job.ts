@@ -4,7 +4,8 @@ import { availableParallelism } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 import { type CommandSpec, loading, planning, planOrProgram } from './command.ts';
 
-const asWritten = 'A program is taken as written, unless an option for choosing a plan is given.';
+const asWritten =
+  'A program is taken as written, unless an option for choosing a plan other than --functions is given.';
 
 /** The flags that `run` and `node` share. */
 export const runtimeFlags = [
@@ -80,14 +81,14 @@ export const mainCommands: readonly CommandSpec[] = [
     everyday: [
       'machines',
       { name: 'clients', detail: '(default: enough to saturate)' },
-      { name: 'duration', detail: '(default: 1.5)' },
+      { name: 'duration', detail: '(default: 1.5, or 10 with --peers)' },
       { name: 'repeats', detail: '(default: up to 12)' },
       'engine',
       'json',
     ],
     advanced: [
       { name: 'folder', detail: '(also gets the result)' },
-      'warmup',
+      { name: 'warmup', detail: '(default: 35, or 5 with --peers)' },
       'cap',
       'batching',
       'durability',

@@ -43,14 +43,14 @@ export const programCommands: readonly CommandSpec[] = [
       cannot translate faithfully. If it needs a wiring file and finds none, it writes a draft.`,
     arguments: { '<file...>': 'source files, a folder of them, or - for stdin' },
     everyday: [
-      { name: 'from', detail: '(dedalus or dfir)', isRequired: true },
+      { name: 'format', detail: 'dedalus or dfir', isRequired: true },
       { name: 'wiring', detail: '(default: FOLDER/wiring.yaml or NAME.wiring.yaml)' },
       { name: 'out', detail: 'the program (default: stdout)' },
       'json',
     ],
     examples: [
-      'optimize import voting/ --from dedalus --out voting.ir',
-      'optimize import kvs.rs --from dfir --wiring kvs.yaml',
+      'optimize import voting/ --format dedalus --out voting.ir',
+      'optimize import kvs.rs --format dfir --wiring kvs.yaml',
     ],
     load: async () => (await import('../commands/import.ts')).importCommand,
   },
@@ -99,7 +99,11 @@ export const planCommands: readonly CommandSpec[] = [
       only to kubernetes.`,
     arguments: { '<plan>': 'a plan file, or latest (the last plan)' },
     everyday: [
-      { name: 'format', isRequired: true },
+      {
+        name: 'format',
+        detail: 'ir, json, dot, mermaid, svg, client, service, dfir, kubernetes or compose',
+        isRequired: true,
+      },
       { name: 'out', detail: 'the files (a folder; default: stdout)' },
       'image',
       'namespace',

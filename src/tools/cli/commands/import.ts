@@ -1,4 +1,4 @@
-/** `optimize import FILE... --from DIALECT`: translates another dialect into a `.ir` program. */
+/** `optimize import FILE... --format DIALECT`: translates another dialect into a `.ir` program. */
 
 import { readdirSync } from 'node:fs';
 import { dirname, join, parse } from 'node:path';
@@ -28,7 +28,7 @@ import { wrap } from '../terminal/layout.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 export interface ImportFlags {
-  readonly from: string;
+  readonly format: string;
   readonly wiring?: string;
   readonly out?: string;
   readonly json: boolean;
@@ -40,9 +40,9 @@ export async function importCommand(
   flags: ImportFlags,
 ): Promise<ExitStatus> {
   const fail = (failure: Failure): ExitStatus => reportFailure(terminal, failure, flags.json);
-  const importer = await importers.get(flags.from)?.();
+  const importer = await importers.get(flags.format)?.();
   if (importer === undefined) {
-    const unknown = { kind: 'dialect', name: flags.from, candidates: [...importers.keys()] };
+    const unknown = { kind: 'dialect', name: flags.format, candidates: [...importers.keys()] };
     return fail(inputError(commandMessages.report('CF0006', undefined, unknown)));
   }
   const files = await readFiles(names, importer.extensions);

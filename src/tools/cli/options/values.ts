@@ -43,6 +43,12 @@ export function readRate(flag: string, text: string): Parsed<number> {
   return badValue(flag, text, 'commands per second above 0, such as `5000` or `5k`');
 }
 
+/** Parses a number of seconds below 100,000, which may have a fraction. */
+export function readSeconds(flag: string, text: string, min: number): Parsed<number> {
+  const isValid = /^\d{1,5}(\.\d+)?$/.test(text.trim()) && Number(text) >= min;
+  return isValid ? ok(Number(text)) : badValue(flag, text, `seconds from ${min} to 99999`);
+}
+
 export function readMilliseconds(flag: string, text: string): Parsed<number> {
   const [, digits] = /^(\d{1,7}(?:\.\d+)?)(?:ms)?$/.exec(text.trim()) ?? [];
   return digits === undefined

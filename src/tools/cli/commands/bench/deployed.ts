@@ -21,9 +21,6 @@ import { reportStream, textOf } from '../../report/common.ts';
 import { watchInterrupts } from '../../terminal/interrupt.ts';
 import type { BenchFlags, BenchOptions } from './options.ts';
 
-const defaultWindowMs = 10_000;
-const warmupMsMax = 5000;
-
 const statuses = { ok: EXIT.yes, violated: EXIT.no, unknown: EXIT.unknown } as const;
 
 export interface DeployedRun {
@@ -58,8 +55,8 @@ export async function benchDeployed(context: Context, run: DeployedRun): Promise
     topology,
     functionsFile,
     peers: peers.value,
-    warmupMs: Math.min(options.warmupMs, warmupMsMax),
-    windowMs: flags.duration === undefined ? defaultWindowMs : options.windowMs,
+    warmupMs: options.warmupMs,
+    windowMs: options.windowMs,
     seed,
     historyFile: join(run.folderOf(name), 'history.jsonl'),
   };

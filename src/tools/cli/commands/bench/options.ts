@@ -16,9 +16,14 @@ import {
   optional,
   readFunctionsFlag,
   readInteger,
+  readSeconds,
 } from '../../options/values.ts';
 
-const defaultWindowSeconds = 1.5;
+/** A comparison has many short windows. A running deployment is warm, and gets a single window. */
+const defaultSeconds = {
+  comparison: { window: 1.5, warmup: 35 },
+  deployment: { window: 10, warmup: 5 },
+};
 const defaultRounds = 12;
 
 export interface BenchFlags extends PlanFlags {
@@ -32,7 +37,7 @@ export interface BenchFlags extends PlanFlags {
   readonly clients?: string;
   readonly duration?: string;
   readonly repeats?: string;
-  readonly warmup: string;
+  readonly warmup?: string;
   readonly seed: string;
   readonly folder?: string;
   readonly json: boolean;
@@ -51,8 +56,8 @@ export async function readBenchFlags(flags: BenchFlags): Promise<Result<BenchOpt
     cap: integer('--cap', flags.cap, 1, 100),
     engine: readEngine(flags.engine),
     clients: integer('--clients', flags.clients, 1, 100_000),
-    duration: integer('--duration', flags.duration, 1, 100_000),
-    warmup: readInteger('--warmup', flags.warmup, 0, 100_000),
+    duration: optional(flags.duration, (text) => readSeconds('--duration', text, 1)),
+    warmup: optional(flags.warmup, (text) => readSeconds('--warmup', text, 0)),
     repeats: integer('--repeats', flags.repeats, 1, 1000),
     batching: oneOf('batching', flags.batching, ['tick', 'none'] as const),
     durability: oneOf('durability', flags.durability, ['none', 'group', 'each'] as const),
@@ -62,12 +67,13 @@ export async function readBenchFlags(flags: BenchFlags): Promise<Result<BenchOpt
   if (parsed.kind === 'err') return err(inputError(...parsed.error));
   const { cap, engine, clients, duration, warmup, repeats, ...deployment } = parsed.value;
   const functionsFile = flags.functions === undefined ? null : resolve(flags.functions);
+  const defaults = defaultSeconds[flags.peers === undefined ? 'comparison' : 'deployment'];
   return ok({
     engine,
     share: cap === null ? null : cap / 100,
     clients,
-    windowMs: 1000 * (duration ?? defaultWindowSeconds),
-    warmupMs: 1000 * warmup,
+    windowMs: 1000 * (duration ?? defaults.window),
+    warmupMs: 1000 * (warmup ?? defaults.warmup),
     rounds: repeats ?? defaultRounds,
     measuresLatency: true,
     deployment: { ...defaultDeploymentOptions, ...deployment, functionsFile },
