@@ -24,14 +24,9 @@ export function sidesOf({ trace, original }: PlanDocument, index: number): Sides
   return { step, before, after: step.deployment };
 }
 
-/** Says in one sentence what a step does to the deployment. */
+/** Says what a step does to the deployment, in a phrase that starts with a verb. */
 export function actionOf(plan: PlanDocument, index: number): string {
-  const { step, before } = sidesOf(plan, index);
-  const action = groupsAction(plan, index) ?? roleAction(plan, index);
-  if (action !== null) return `This step ${action}.`;
-  const roles = [step.at, ...(before?.roles ?? []).map(({ name }) => name)];
-  const namesRole = roles.some((name) => step.summary.includes(`\`${name}\``));
-  return `${namesRole ? 'This step' : `At \`${step.at}\`, this step`} ${step.summary}.`;
+  return groupsAction(plan, index) ?? roleAction(plan, index) ?? sidesOf(plan, index).step.summary;
 }
 
 /** Describes a step that divides a replicated role among groups. Returns null for any other. */
@@ -89,31 +84,27 @@ function originalChannelsSent(plan: PlanDocument, step: TraceStep, role: string)
 }
 
 /**
- * Returns rows of a label, a value before the step and a value after it. They cover the old
- * bottleneck, the new one, the rewritten role and any new role, each at its busiest process.
+ * Returns the titles and rows of a table with the costs before and after a step. The rows cover the
+ * old bottleneck, the new one, the rewritten role and any new role.
  */
-export function costRows(plan: PlanDocument, index: number): readonly (readonly string[])[] {
+export function costTable(plan: PlanDocument, index: number): readonly (readonly string[])[] {
+  const titles = ['busiest process of', 'CPU time per command', 'messages per command'];
   const { step, before, after } = sidesOf(plan, index);
-  const machines = ['machines', `${step.before.machines}`, `${step.after.machines}`];
-  if (before === undefined || after === undefined) return [machines];
+  if (before === undefined || after === undefined) return [titles];
   const bottlenecks = [before.predicted.bottleneck, after.predicted.bottleneck];
   const added = after.roles.filter(({ name }) => before.roles.every((old) => old.name !== name));
-  const costs = [...new Set([...bottlenecks, step.at, ...added.map(({ name }) => name)])].flatMap(
-    (name) => {
-      const [old, now] = [costsOf(before, name), costsOf(after, name)];
-      return [
-        [`${name}: CPU time per command`, old.time, now.time],
-        [`${name}: messages per command`, old.messages, now.messages],
-      ];
-    },
-  );
-  return [['bottleneck', ...bottlenecks], ...costs, machines];
+  const names = new Set([...bottlenecks, step.at, ...added.map(({ name }) => name)]);
+  const rows = Array.from(names, (name) => {
+    const [old, now] = [costsOf(before, name), costsOf(after, name)];
+    return [name, `${old.time} -> ${now.time}`, `${old.messages} -> ${now.messages}`];
+  });
+  return [titles, ...rows];
 }
 
 function costsOf(deployment: DeploymentSummary, name: string) {
   const role = deployment.roles.find((each) => each.name === name);
-  const time = role === undefined ? '-' : microseconds(timeOf(deployment, role));
-  return { time, messages: role?.messages?.toFixed(2) ?? '-' };
+  const time = role === undefined ? 'none' : microseconds(timeOf(deployment, role));
+  return { time, messages: role?.messages?.toFixed(2) ?? 'none' };
 }
 
 /**
@@ -134,5 +125,5 @@ export function batchText(plan: PlanDocument, index: number): string {
     sizes.set(bottleneck.name, `${counted(bottleneck.inputsAtOnce, 'message')} per wake-up`);
   }
   const assumed = [...sizes].map(([role, size]) => `${size} at \`${role}\``).join(' and ');
-  return `${assumed}, assumed from a simulated peak load. A lighter load gives smaller batches, which cost more per command.`;
+  return `${assumed}, assumed from a simulated peak load, not from the workload's clients. Smaller batches cost more per command.`;
 }

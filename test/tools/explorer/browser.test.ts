@@ -211,9 +211,10 @@ describe('in Chromium', integration, () => {
     await see(/^This step orders the commands of store in batches/);
     await see(/^Batch size: \d+ commands at store/, region('Predicted costs'));
     const changes = region('Changes');
-    await see('client -> batcher', changes);
+    await see(/^sent to batcher instead of store: put/, changes);
     expect(await changes.textContent()).not.toMatch(/:[-+~]/);
     await changes.getByRole('checkbox').check();
+    await see('client -> batcher', changes);
     await see('unpacked', changes);
     await region('After step 1').locator('text').getByText(/^done/).first().waitFor();
   });
@@ -228,6 +229,7 @@ describe('in Chromium', integration, () => {
     await see('certified for runs of any length', region('Certificate'));
     await expectReadable();
     const changes = region('Changes');
+    await see(/^moved from proposer to proposerCollector: .*\.ir:\d+/, changes);
     expect(await changes.textContent()).not.toContain('channel proposerLock');
     await changes.getByRole('checkbox').press('Space');
     await see('channel proposerLock', changes);

@@ -6,6 +6,7 @@ import { groupBy } from '../../../base/collections.ts';
 import { counted } from '../../../base/counted.ts';
 import { sha256 } from '../../../base/digest.ts';
 import { rate as rateText } from '../../../base/figures.ts';
+import { nameList } from '../../../base/quoted.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { wireTopology } from '../../../engine/exec/topology.ts';
 import { writePlan } from '../../../language/plan/codec.ts';
@@ -49,7 +50,7 @@ import {
   readFunctionsFlag,
   readRate,
 } from '../options/values.ts';
-import { field, nameList, reportStream, textOf, verdictLines } from '../report/common.ts';
+import { field, reportStream, textOf, verdictLines } from '../report/common.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { describePlan } from './emit-dfir.ts';
 import { type AutoscaleFlags, readAutoscaling } from './manage/autoscale.ts';

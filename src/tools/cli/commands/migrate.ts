@@ -3,6 +3,7 @@
 import { sum } from '../../../base/collections.ts';
 import { counted, grouped } from '../../../base/counted.ts';
 import { jsonText } from '../../../base/json-document.ts';
+import { nameList } from '../../../base/quoted.ts';
 import { findEdit } from '../../../proof/certify/chain.ts';
 import { type Migration, migrate } from '../../../service/migrate/migrate.ts';
 import type { Refusal } from '../../../service/migrate/source.ts';
@@ -13,7 +14,7 @@ import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { type Failure, inputError, printError, reportFailure } from '../failure.ts';
 import { readDeployable } from '../input/read-program.ts';
 import { readFunctionsFlag, readInteger, readSettings } from '../options/values.ts';
-import { field, nameList, reportStream, textOf, verdictLines } from '../report/common.ts';
+import { field, reportStream, textOf, verdictLines } from '../report/common.ts';
 import { describeSystemError } from '../system-error.ts';
 import { table } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';

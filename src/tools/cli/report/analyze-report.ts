@@ -4,6 +4,7 @@
 
 import { groupBy } from '../../../base/collections.ts';
 import { counted } from '../../../base/counted.ts';
+import { nameList } from '../../../base/quoted.ts';
 import type { Finding } from '../../../language/analysis/finding.ts';
 import type { Analysis } from '../../api/analyze.ts';
 import { fitTable, wrap } from '../terminal/layout.ts';
@@ -13,7 +14,6 @@ import {
   earlyStopText,
   field,
   limitLines,
-  nameList,
   reportStream,
   screenLines,
   tally,

@@ -7,6 +7,7 @@
  */
 
 import { counted, grouped } from '../../../base/counted.ts';
+import { nameList } from '../../../base/quoted.ts';
 import { isEarlyStop, type StopReason } from '../../../base/search-record.ts';
 import type { EventualOutcome } from '../../../engine/sim/eventual-monitor.ts';
 import type { Rejection } from '../../../language/ir/sessions.ts';
@@ -66,12 +67,6 @@ export function earlyStopText(stop: StopReason): string {
   if (!isEarlyStop(stop)) return '';
   if (stop === 'interrupted') return '; the search stopped early (interrupted)';
   return `; the search stopped early at its limit on ${stop === 'nodes' ? 'e-nodes' : stop}`;
-}
-
-/** Joins the first `max` names and counts the rest, as in `a, b and 3 more`. */
-export function nameList(names: readonly string[], max: number): string {
-  if (names.length <= max) return names.join(', ');
-  return `${names.slice(0, max).join(', ')} and ${names.length - max} more`;
 }
 
 /** Counts the values, as in `2 refuted, 1 unknown`, in order of first occurrence. */

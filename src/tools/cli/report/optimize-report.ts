@@ -8,6 +8,7 @@ import { groupBy } from '../../../base/collections.ts';
 import { counted, grouped } from '../../../base/counted.ts';
 import { sha256 } from '../../../base/digest.ts';
 import { dollars, milliseconds, percent, rate, ratio } from '../../../base/figures.ts';
+import { nameList } from '../../../base/quoted.ts';
 import { changedRole, type RoleChange, roleChanges } from '../../../language/plan/changes.ts';
 import { commandKey } from '../../../language/plan/describe.ts';
 import type { FrontierPoint, PlanDocument, Requirement } from '../../../language/plan/document.ts';
@@ -31,7 +32,6 @@ import {
   field,
   labelWidth,
   limitLines,
-  nameList,
   reportStream,
   screenLines,
   tally,

@@ -5,13 +5,14 @@
 
 import { groupBy } from '../../../base/collections.ts';
 import { counted, grouped } from '../../../base/counted.ts';
+import { nameList } from '../../../base/quoted.ts';
 import { logCondition, logText } from '../../../language/plan/wording.ts';
 import type { PlanProofs } from '../../api/plan-proofs.ts';
 import type { CheckedObligation, Proofs } from '../../api/proofs.ts';
 import { fitTable, labelled } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { unsafeLines } from './certificate.ts';
-import { field, limitLines, nameList, verdictLines } from './common.ts';
+import { field, limitLines, verdictLines } from './common.ts';
 
 /** Reports on the certificate of a plan, step by step. */
 export function planReport(

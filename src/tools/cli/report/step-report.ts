@@ -4,21 +4,23 @@ import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { at } from '../../../base/assert.ts';
 import { groupBy } from '../../../base/collections.ts';
 import { counted } from '../../../base/counted.ts';
+import { memoized } from '../../../base/memoized.ts';
 import { printProgram } from '../../../language/ir/print/program.ts';
-import type { PlanDocument, QueryRecord } from '../../../language/plan/document.ts';
+import type { Program } from '../../../language/ir/program.ts';
+import type { PlanDocument, QueryRecord, TraceStep } from '../../../language/plan/document.ts';
 import {
   actionOf,
   assumptionsOf,
   batchText,
-  costRows,
+  costTable,
   sidesOf,
 } from '../../../language/plan/step-summary.ts';
 import { usesSourceNames } from '../../../optimizer/advice/cause.ts';
-import type { LoadedPlan } from '../../api/load.ts';
+import { type LoadedPlan, loadBounded } from '../../api/load.ts';
+import { changeTexts } from '../../api/step-changes.ts';
 import { fitTable, indented, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
 import { field, textOf } from './common.ts';
-import { changeTexts } from './step-changes.ts';
 import { throughput } from './trace-report.ts';
 
 /** The most lines of each list. With the other lines of the report, they fill one screen. */
@@ -32,15 +34,12 @@ export function stepReport(
   { full }: { readonly full: boolean },
 ): string {
   const { document } = plan;
-  const { step } = sidesOf(document, index);
+  const { step, before, after } = sidesOf(document, index);
   const list = (label: string, texts: readonly string[], max: number): readonly string[] =>
     full ? field(label, texts, columns) : shortField(label, texts, columns, max);
   const title = `Step ${index + 1} of ${document.trace.length}, ${step.rule}`;
-  const costs = [
-    ['predicted, for the busiest process', 'before', 'after'],
-    ...costRows(document, index),
-  ];
-  const table = fitTable(costs, columns - 2, { align: ['left', 'right', 'right'], minColumns: 3 });
+  const table = fitTable(costTable(document, index), columns - 2, { minColumns: 3 });
+  const bottlenecks = [before, after].flatMap((side) => side?.predicted.bottleneck ?? []);
   const assumptions = assumptionsOf(document, step, step.status === 'certified');
   const ending = full
     ? ['', ...diffLines(plan, index, style)]
@@ -49,17 +48,35 @@ export function stepReport(
     ...wrap(`${title}: predicted ${throughput(step)}, ${step.status}`, columns, 2).map(
       style.strong,
     ),
-    ...indented(wrap(actionOf(document, index), columns - 2)),
+    ...indented(wrap(`This step ${actionOf(document, index)}.`, columns - 2)),
     '',
-    ...list('Changes', changeTexts(plan, index, { full }), linesMax.changes),
+    ...list('Changes', changesOf(plan, index, full), linesMax.changes),
     '',
     ...indented(table.lines),
     '',
+    ...field('Bottleneck', [bottlenecks.join(' -> ')], columns),
+    ...field('Machines', [`${step.before.machines} -> ${step.after.machines}`], columns),
     ...field('Batch size', [batchText(document, index)], columns),
     ...list('Proof', proofTexts(document, index, full), linesMax.proof),
     ...list('Assumes', assumptions, linesMax.assumptions),
     ...ending,
   ]);
+}
+
+/** A step ends one comparison and starts the next, so its text is loaded only once. */
+const programAfter = memoized(({ ir }: TraceStep): Program | null => {
+  const loaded = loadBounded({ name: 'step.ir', text: ir }, {});
+  return loaded.kind === 'ok' ? loaded.value.program : null;
+});
+
+function changesOf({ document, texts }: LoadedPlan, index: number, full: boolean) {
+  const { program, trace } = document;
+  const source = { name: `${program.name}.ir`, text: program.text };
+  const original = { ...texts.original, source };
+  const before = index === 0 ? original.program : programAfter(at(trace, index - 1));
+  const after = programAfter(at(trace, index));
+  if (before === null || after === null) return ['unknown, because the text of a step is damaged'];
+  return changeTexts(document, index, { original, before, after }, { full });
 }
 
 /** Formats as many whole texts as fit into `max` lines, and counts the others. */

@@ -6,6 +6,7 @@ import type { RejectedRewrite } from '../../../base/search-record.ts';
 import { CERTIFICATE_CONDITION } from '../../../base/search-record.ts';
 import type { PlanDocument, TraceStep } from '../../../language/plan/document.ts';
 import { processesOf } from '../../../language/plan/machines.ts';
+import { actionOf } from '../../../language/plan/step-summary.ts';
 import { usesSourceNames } from '../../../optimizer/advice/cause.ts';
 import { fitTable, indented, labelled, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
@@ -30,7 +31,7 @@ export function traceReport(document: PlanDocument, stream: Stream): string {
   return textOf([
     ...wrap(summary, columns, 2),
     '',
-    ...indented(stepTable(trace, columns - 2, stream.style)),
+    ...indented(stepTable(document, columns - 2, stream.style)),
     '',
     ...unsafeLines(document, stream),
     ...certificateLines(document, columns, { verbose: true }),
@@ -39,8 +40,9 @@ export function traceReport(document: PlanDocument, stream: Stream): string {
   ]);
 }
 
-/** Formats one row per step, with the first line of its summary below it. */
-function stepTable(trace: readonly TraceStep[], columns: number, style: Style): readonly string[] {
+/** Formats one row per step, with the first line of what it does below it. */
+function stepTable(document: PlanDocument, columns: number, style: Style): readonly string[] {
+  const { trace } = document;
   const rows = trace.map(({ rule, at, before, after }, index) => [
     `${index + 1}`,
     rule,
@@ -52,7 +54,8 @@ function stepTable(trace: readonly TraceStep[], columns: number, style: Style): 
   const [head = '', ...lines] = fitTable([titles, ...rows], columns, { minColumns: 2 }).lines;
   if (trace.length > summarizedStepsMax) return [head, ...lines];
   const margin = head.indexOf('rewrite');
-  const summarized = trace.flatMap(({ summary }, index) => {
+  const summarized = trace.flatMap((_, index) => {
+    const summary = actionOf(document, index);
     const [first, ...rest] = wrap(summary, columns - margin - ' ...'.length);
     const shortened = rest.length === 0 ? summary : `${first} ...`;
     return [lines[index] ?? '', ...indented([style.faint(shortened)], margin)];

@@ -6,6 +6,7 @@ import stringWidth from 'string-width';
 import { defined } from '../../../base/assert.ts';
 import { counted, grouped } from '../../../base/counted.ts';
 import { locationOf } from '../../../base/linked-source.ts';
+import { nameList } from '../../../base/quoted.ts';
 import { positionAt } from '../../../base/source.ts';
 import type { Counterexample } from '../../../engine/verify/counterexample.ts';
 import { defaultScope } from '../../../engine/verify/model/scope.ts';
@@ -20,7 +21,6 @@ import {
   invariantTexts,
   labelWidth,
   limitLines,
-  nameList,
   reportStream,
   screenLines,
   type Tone,

@@ -1,8 +1,7 @@
 /** The programs in a plan document, loaded with the compiler's front end. */
 
-import { locationOf } from '../../../base/linked-source.ts';
 import { memoized } from '../../../base/memoized.ts';
-import { positionAt, type Span } from '../../../base/source.ts';
+import type { Span } from '../../../base/source.ts';
 import type { Clause } from '../../../language/ir/clause.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { roleNamed } from '../../../language/ir/schema.ts';
@@ -10,6 +9,7 @@ import type { PlanDocument } from '../../../language/plan/document.ts';
 import { sourceClause } from '../../../language/plan/source-clause.ts';
 import { type Checked, loadProgram } from '../../../language/syntax/load.ts';
 import { isWritten } from '../../../language/syntax/written.ts';
+import { placeOfSpan } from '../../api/clause-places.ts';
 
 function load(name: string, text: string, set: Readonly<Record<string, number>> = {}): Checked {
   const loaded = loadProgram({ name: `${name}.ir`, text }, { set });
@@ -49,6 +49,5 @@ export function originOf(
 
 /** Returns `file:line` for a span of the original's text. */
 export function placeOf(plan: PlanDocument, span: Span): string {
-  const file = locationOf(originalOf(plan).source, span);
-  return `${file.name}:${positionAt(file.index, file.span.start).line}`;
+  return placeOfSpan(originalOf(plan).source, span);
 }

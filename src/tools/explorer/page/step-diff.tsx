@@ -1,112 +1,83 @@
-/** The clauses that one step changes, side by side and role by role. */
+/** What one step changes: the summary of `trace --step`, and on request the diff by role. */
 
 import { diffArrays, diffWordsWithSpace } from 'diff';
 import { useMemo, useState } from 'preact/hooks';
 import { at } from '../../../base/assert.ts';
-import { counted } from '../../../base/counted.ts';
 import { compareStrings } from '../../../base/order.ts';
 import { printClause } from '../../../language/ir/print/clause.ts';
-import { printExpression } from '../../../language/ir/print/expression.ts';
 import { printProgram } from '../../../language/ir/print/program.ts';
 import type { Program } from '../../../language/ir/program.ts';
-import { channelNamed, roleNamed } from '../../../language/ir/schema.ts';
+import { roleNamed } from '../../../language/ir/schema.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
+import { changeTexts, type StepPrograms } from '../../api/step-changes.ts';
 import { TableHead, Toggle } from './controls.tsx';
 import { originalOf, originOf, programOf } from './programs.ts';
-import { Code } from './text.tsx';
+import { Code, Prose } from './text.tsx';
 
 interface Line {
   readonly text: string;
   /** Lines with the same key are shown beside each other. The default is the text. */
   readonly key?: string | undefined;
-  readonly isGenerated?: boolean;
-  /** The relation that a clause derives. */
-  readonly head?: string;
 }
 
 const keyOf = ({ key, text }: Line): string => key ?? text;
 
 interface Section {
   readonly titles: readonly [string, string];
-  /** True if the lines move to another role, so that equal lines are shown too. */
-  readonly isMove?: boolean;
   readonly before: readonly Line[];
   readonly after: readonly Line[];
 }
 
 export function StepDiff({ plan, index }: { plan: PlanDocument; index: number }) {
-  const [showsGenerated, setShowsGenerated] = useState(false);
-  const sections = useMemo(() => sectionsOf(plan, index), [plan, index]);
-  const folded = (lines: readonly Line[]): readonly Line[] =>
-    lines.filter(({ isGenerated }) => showsGenerated || !isGenerated);
-  const generated = sections.flatMap(({ before, after }) => {
-    const known = new Set(before.map(({ text }) => text));
-    return after.filter(({ text, isGenerated }) => isGenerated && !known.has(text));
-  });
+  const [full, setFull] = useState(false);
+  const { changes, sections } = useMemo(() => {
+    const original = originalOf(plan);
+    const before = index === 0 ? original.program : programOf(at(plan.trace, index - 1));
+    const programs = { original, before, after: programOf(at(plan.trace, index)) };
+    return {
+      changes: changeTexts(plan, index, programs, { full }),
+      sections: full ? sectionsOf(plan, programs) : [],
+    };
+  }, [plan, index, full]);
   return (
     <section class="panel" aria-label="Changes">
       <div class="toolbar">
         <h2>Changes</h2>
-        {generated.length > 0 && (
-          <Toggle isOn={showsGenerated} onChange={setShowsGenerated}>
-            Show {counted(generated.length, 'generated line')}
-          </Toggle>
-        )}
+        <Toggle isOn={full} onChange={setFull}>
+          Show the diff
+        </Toggle>
       </div>
-      {sections.map(({ before, after, ...heading }) => (
-        <SideBySide {...heading} before={folded(before)} after={folded(after)} />
+      <ul>
+        {changes.map((text) => (
+          <li>
+            <Prose text={text} />
+          </li>
+        ))}
+      </ul>
+      {sections.map((section) => (
+        <SideBySide {...section} />
       ))}
     </section>
   );
 }
 
-/** Clauses that move to a new role come first, then the other changes by role, then the channels. */
-function sectionsOf(plan: PlanDocument, index: number): readonly Section[] {
-  const step = at(plan.trace, index);
-  const original = originalOf(plan).program;
-  const programBefore = index === 0 ? original : programOf(at(plan.trace, index - 1));
-  const before = roleLines(plan, programBefore);
-  const after = roleLines(plan, programOf(step));
-  const staying = new Set(after.get(step.at)?.map(keyOf));
-  const moves: Section[] = [];
-  for (const [name, lines] of after) {
-    if (before.has(name)) continue;
-    const arriving = new Set(lines.map(keyOf));
-    const hasMoved = (line: Line) => arriving.has(keyOf(line)) && !staying.has(keyOf(line));
-    const source = before.get(step.at) ?? [];
-    const titles = [`from ${step.at}`, `to the new role ${name}`] as const;
-    moves.push({ titles, isMove: true, before: source.filter(hasMoved), after: lines });
-    // A moved clause is not shown again as a deletion from its old role.
-    const remaining = source.filter((line) => !hasMoved(line));
-    before.set(step.at, remaining);
-  }
-  const changes = [...before].map(([name, lines]): Section => {
-    const now = after.get(name) ?? [];
-    // What replaces a clause of the source stays visible, or the clause would seem to be deleted.
-    const keysNow = new Set(now.map(({ key }) => key));
-    const gone = lines.filter(({ key, isGenerated }) => !isGenerated && !keysNow.has(key));
-    const unfolded = now.map((line) =>
-      gone.some(({ head }) => head === line.head) ? { ...line, isGenerated: false } : line,
-    );
-    return { titles: [`${name}, before`, 'after'], before: lines, after: unfolded };
-  });
-  return [...moves, ...changes, channelSection(original, programBefore, programOf(step))];
+/** Returns a section for each role, and one for the channels. */
+function sectionsOf(plan: PlanDocument, { before, after }: StepPrograms): readonly Section[] {
+  const [old, now] = [roleLines(plan, before), roleLines(plan, after)];
+  const roles = Array.from(
+    new Set([...old.keys(), ...now.keys()]),
+    (name): Section => ({
+      titles: [`${name}, before`, 'after'],
+      before: old.get(name) ?? [],
+      after: now.get(name) ?? [],
+    }),
+  );
+  const titles = ['Channels, before', 'after'] as const;
+  return [...roles, { titles, before: channelLines(before), after: channelLines(after) }];
 }
 
-/** A channel is folded unless its ends or its route change. Templates decide the types of a log. */
-function channelSection(original: Program, before: Program, after: Program): Section {
-  const wiringIn = (program: Program, name: string): string => {
-    const { from, to, route = [] } = channelNamed(program, name) ?? {};
-    return [from, to, ...route.map(printExpression)].join();
-  };
-  const isShown = (name: string): boolean =>
-    [original, after].every((program) => channelNamed(program, name)) &&
-    wiringIn(before, name) !== wiringIn(after, name);
-  const linesOf = (program: Program): readonly Line[] =>
-    declarations(program, /^channel (\w+).*/gm).map(([text, key = '']) => {
-      return { text, key, isGenerated: !isShown(key) };
-    });
-  return { titles: ['Channels, before', 'after'], before: linesOf(before), after: linesOf(after) };
+function channelLines(program: Program): readonly Line[] {
+  return declarations(program, /^channel (\w+).*/gm).map(([text, key]) => ({ text, key }));
 }
 
 /** Returns the header and the clauses of each role, in source order with generated clauses last. */
@@ -115,11 +86,10 @@ function roleLines(plan: PlanDocument, program: Program): Map<string, readonly L
   for (const [header, name = ''] of declarations(program, /^role (\w+)[^{\n]*/gm)) {
     const clauses = (roleNamed(program, name)?.clauses ?? []).map((clause) => {
       const origin = originOf(plan, program, name, clause);
-      const head = clause.head.relation;
       // One statement of the source can become several clauses, with different heads.
-      const key = origin === null ? undefined : `${origin.span.start} ${head}`;
+      const key = origin === null ? undefined : `${origin.span.start} ${clause.head.relation}`;
       const start = origin?.span.start ?? Number.MAX_VALUE;
-      return { text: printClause(clause), key, isGenerated: !origin?.isWritten, start, head };
+      return { text: printClause(clause), key, start };
     });
     clauses.sort((a, b) => a.start - b.start || compareStrings(a.key ?? '', b.key ?? ''));
     linesByRole.set(name, [{ text: header.trimEnd(), key: name }, ...clauses]);
@@ -155,8 +125,8 @@ function alignRows(before: readonly Line[], after: readonly Line[]) {
 }
 
 /** Shows two lists of lines beside each other, or nothing if they are equal. */
-export function SideBySide({ titles, isMove = false, before, after }: Section) {
-  const shown = alignRows(before, after).filter(({ old, now }) => isMove || old !== now);
+export function SideBySide({ titles, before, after }: Section) {
+  const shown = alignRows(before, after).filter(({ old, now }) => old !== now);
   if (shown.length === 0) return null;
   return (
     <table class="diff">

@@ -13,7 +13,7 @@ import {
   actionOf,
   assumptionsOf,
   batchText,
-  costRows,
+  costTable,
 } from '../../../language/plan/step-summary.ts';
 import { TableHead } from './controls.tsx';
 import { DeploymentDiagram, marksAgainst } from './deployment-diagram.tsx';
@@ -40,7 +40,7 @@ function Timeline({ plan, argument, edit }: ViewProps) {
   const lead =
     step === undefined
       ? `The program as written is limited by \`${original.predicted.bottleneck}\`.`
-      : `${actionOf(plan, number - 1)} ${effectOf(step, before)}`;
+      : `This step ${actionOf(plan, number - 1)}. ${effectOf(step, before)}`;
   useArrowKeys((by) => points[number + by] && select('trace', number + by));
   const timeline = useRef<HTMLOListElement>(null);
   useEffect(() => {
@@ -95,12 +95,14 @@ function effectOf({ before, after, deployment }: TraceStep, earlier?: Deployment
 }
 
 function Costs({ plan, index }: { plan: PlanDocument; index: number }) {
+  const [titles = [], ...rows] = costTable(plan, index);
   return (
     <section class="panel" aria-label="Predicted costs">
+      <h2>Predicted costs</h2>
       <table class="diff costs">
-        <TableHead titles={['Predicted, for the busiest process', 'before', 'after']} />
+        <TableHead titles={titles} />
         <tbody>
-          {costRows(plan, index).map((row) => (
+          {rows.map((row) => (
             <tr>
               {row.map((text) => (
                 <td>{text}</td>

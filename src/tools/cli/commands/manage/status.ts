@@ -3,11 +3,12 @@
 import { counted } from '../../../../base/counted.ts';
 import { rate } from '../../../../base/figures.ts';
 import { jsonText } from '../../../../base/json-document.ts';
+import { nameList } from '../../../../base/quoted.ts';
 import { moveText } from '../../../../service/manage/controller.ts';
 import { type GroupStatus, readStatus, type Status } from '../../../../service/manage/status.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
-import { nameList, type Tone } from '../../report/common.ts';
+import type { Tone } from '../../report/common.ts';
 import { table } from '../../terminal/layout.ts';
 import type { Stream } from '../../terminal/terminal.ts';
 import { type AccessFlags, printVerdict, withAdmin } from './access.ts';

@@ -1,50 +1,41 @@
 /** Says what one step moves where. It names the user's clauses, and only counts generated ones. */
 
-import { at } from '../../../base/assert.ts';
-import { groupBy } from '../../../base/collections.ts';
-import { counted } from '../../../base/counted.ts';
-import { memoized } from '../../../base/memoized.ts';
-import type { Clause } from '../../../language/ir/clause.ts';
-import { printClause } from '../../../language/ir/print/clause.ts';
-import type { Program } from '../../../language/ir/program.ts';
-import { channelNamed } from '../../../language/ir/schema.ts';
-import type { PlanDocument, TraceStep } from '../../../language/plan/document.ts';
-import { processesOf } from '../../../language/plan/machines.ts';
-import { sourceClause } from '../../../language/plan/source-clause.ts';
-import { sidesOf } from '../../../language/plan/step-summary.ts';
-import type { Checked } from '../../../language/syntax/load.ts';
-import { isWritten } from '../../../language/syntax/written.ts';
-import { placeOfSpan } from '../../api/clause-places.ts';
-import { type LoadedPlan, loadBounded } from '../../api/load.ts';
-import { nameList } from './common.ts';
+import { groupBy } from '../../base/collections.ts';
+import { counted } from '../../base/counted.ts';
+import { nameList } from '../../base/quoted.ts';
+import type { Clause } from '../../language/ir/clause.ts';
+import { printClause } from '../../language/ir/print/clause.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { channelNamed } from '../../language/ir/schema.ts';
+import type { PlanDocument } from '../../language/plan/document.ts';
+import { processesOf } from '../../language/plan/machines.ts';
+import { sourceClause } from '../../language/plan/source-clause.ts';
+import { sidesOf } from '../../language/plan/step-summary.ts';
+import type { Checked } from '../../language/syntax/load.ts';
+import { isWritten } from '../../language/syntax/written.ts';
+import { placeOfSpan } from './clause-places.ts';
 
-/** Returns one sentence per change: first processes, then clauses, then channels. */
-export function changeTexts(
-  { document, texts }: LoadedPlan,
-  index: number,
-  { full }: { readonly full: boolean },
-): readonly string[] {
-  const source = { name: `${document.program.name}.ir`, text: document.program.text };
-  const original = { ...texts.original, source };
-  const before = index === 0 ? original.program : programAfter(at(document.trace, index - 1));
-  const after = programAfter(at(document.trace, index));
-  if (before === null || after === null) return ['unknown, because the text of a step is damaged'];
-  const compared = { original, before, after, namesMax: full ? Infinity : 4 };
-  return [...processTexts(document, index), ...clauseTexts(compared), ...channelTexts(compared)];
-}
-
-interface Compared {
+/** The program as the user wrote it, and the programs on both sides of a step. */
+export interface StepPrograms {
   readonly original: Checked;
   readonly before: Program;
   readonly after: Program;
-  readonly namesMax: number;
 }
 
-/** A step is the end of one comparison and the start of the next, so it is loaded only once. */
-const programAfter = memoized(({ ir }: TraceStep): Program | null => {
-  const loaded = loadBounded({ name: 'step.ir', text: ir }, {});
-  return loaded.kind === 'ok' ? loaded.value.program : null;
-});
+/** Returns one sentence per change: first processes, then clauses, then channels. */
+export function changeTexts(
+  document: PlanDocument,
+  index: number,
+  programs: StepPrograms,
+  { full }: { readonly full: boolean },
+): readonly string[] {
+  const namesMax = full ? Infinity : 4;
+  return [
+    ...processTexts(document, index),
+    ...clauseTexts(programs, namesMax),
+    ...channelTexts(programs, namesMax),
+  ];
+}
 
 function processTexts(document: PlanDocument, index: number): readonly string[] {
   const { before, after } = sidesOf(document, index);
@@ -79,7 +70,10 @@ function clausesOf(original: Checked, program: Program): readonly PlacedClause[]
   );
 }
 
-function clauseTexts({ original, before, after, namesMax }: Compared): readonly string[] {
+function clauseTexts(
+  { original, before, after }: StepPrograms,
+  namesMax: number,
+): readonly string[] {
   const [old, now] = [clausesOf(original, before), clausesOf(original, after)];
   const changed = old.flatMap((clause) => {
     const fate = fateOf(clause, old, now);
@@ -125,7 +119,10 @@ function fateOf(
   return heir === undefined ? `removed from \`${role}\`` : `moved from \`${role}\` to \`${heir}\``;
 }
 
-function channelTexts({ original, before, after, namesMax }: Compared): readonly string[] {
+function channelTexts(
+  { original, before, after }: StepPrograms,
+  namesMax: number,
+): readonly string[] {
   const redirected = original.program.channels.flatMap(({ name }) => {
     const [old, now] = [channelNamed(before, name)?.to, channelNamed(after, name)?.to];
     if (old === undefined || now === undefined || old === now) return [];
