@@ -112,10 +112,14 @@ function proofTexts(document: PlanDocument, index: number, full: boolean): reado
  */
 function outline(queries: readonly QueryRecord[], { trace, program }: PlanDocument, index: number) {
   const known = new Set(trace[index - 1]?.obligations.map(({ claim }) => claim));
-  const main = queries.filter(({ claim }) => !known.has(claim) && usesSourceNames(claim, program));
-  const byLemma = groupBy(main, ({ lemma }) => lemma);
-  const firsts = Array.from(byLemma.values(), (same) => at(same, 0));
-  return [...new Set([...firsts, ...main, ...queries].map(({ claim }) => claim))];
+  const distinct = firstOfEach(queries, 'claim');
+  const main = distinct.filter(({ claim }) => !known.has(claim) && usesSourceNames(claim, program));
+  const ordered = new Set([...firstOfEach(main, 'lemma'), ...main, ...queries]);
+  return Array.from(ordered, ({ claim }) => claim);
+}
+
+function firstOfEach(queries: readonly QueryRecord[], key: 'claim' | 'lemma'): QueryRecord[] {
+  return Array.from(groupBy(queries, (query) => query[key]).values(), (same) => at(same, 0));
 }
 
 function queryText({ lemma, claim, verdict, solver, id }: QueryRecord): string {
