@@ -90,7 +90,9 @@ function originalChannelsSent(plan: PlanDocument, step: TraceStep, role: string)
 export function costTable(plan: PlanDocument, index: number): readonly (readonly string[])[] {
   const titles = ['busiest process of', 'CPU time per command', 'messages per command'];
   const { step, before, after } = sidesOf(plan, index);
-  if (before === undefined || after === undefined) return [titles];
+  if (before === undefined || after === undefined) {
+    return [titles, [step.at, 'not recorded', 'not recorded']];
+  }
   const bottlenecks = [before.predicted.bottleneck, after.predicted.bottleneck];
   const added = after.roles.filter(({ name }) => before.roles.every((old) => old.name !== name));
   const names = new Set([...bottlenecks, step.at, ...added.map(({ name }) => name)]);

@@ -27,6 +27,9 @@ import {
   type WindowOptions,
 } from './window.ts';
 
+/** The `warmupMs` of a comparison, unless the user sets it. */
+export const defaultWarmupMs = 35_000;
+
 export interface CapacitySettings {
   /** The fraction of a core per process. Null chooses the largest that the machine can give. */
   readonly share: number | null;

@@ -11,7 +11,11 @@ import type { MeasuredPlan, PlanDocument } from '../../language/plan/document.ts
 import { isWithinLimit, originalFits } from '../../language/plan/wording.ts';
 import { usableRules } from '../../optimizer/optimize.ts';
 import { historyText } from '../../service/measure/bench-document.ts';
-import { type CapacityRun, measureCapacity } from '../../service/measure/capacity.ts';
+import {
+  type CapacityRun,
+  defaultWarmupMs,
+  measureCapacity,
+} from '../../service/measure/capacity.ts';
 import { compare } from '../../service/measure/comparison.ts';
 import { isWrong } from '../../service/measure/load-protocol.ts';
 import { MeasurementFailure } from '../../service/measure/window.ts';
@@ -36,7 +40,7 @@ type Gain = Omit<MeasuredPlan, 'isChosen'>;
 const settings = {
   share: null,
   clients: null,
-  warmupMs: 35_000,
+  warmupMs: defaultWarmupMs,
   windowMs: 3_000,
   rounds: 6,
   budgetMs: Number.POSITIVE_INFINITY,

@@ -52,11 +52,17 @@ function isFlagOrFile(word: string): boolean {
   return /^-|\/|\.(ir|ts)$/.test(word) || locate(word) !== null;
 }
 
+/** The former name of a flag, for each command that still accepts one. */
+const renamedFlags = new Map([
+  ['run', { former: /^--load(?==|$)/, current: '--clients' }],
+  ['import', { former: /^--from(?==|$)/, current: '--format' }],
+]);
+
 /** Translates the unlisted spellings that scripts rely on. */
 function respelled({ name }: CommandSpec, words: readonly string[]): readonly string[] {
-  if (name === 'run') return words.map((word) => word.replace(/^--load(?==|$)/, '--clients'));
-  if (name === 'import') return words.map((word) => word.replace(/^--from(?==|$)/, '--format'));
-  return name === 'emit' ? withFormat(words) : words;
+  if (name === 'emit') return withFormat(words);
+  const flag = renamedFlags.get(name);
+  return flag === undefined ? words : words.map((word) => word.replace(flag.former, flag.current));
 }
 
 /** Translates `emit --target FORMAT`. A rate starts with a digit, and a format never does. */

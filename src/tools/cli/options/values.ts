@@ -43,10 +43,10 @@ export function readRate(flag: string, text: string): Parsed<number> {
   return badValue(flag, text, 'commands per second above 0, such as `5000` or `5k`');
 }
 
-/** Parses a number of seconds below 100,000, which may have a fraction. */
+/** Parses a number of seconds below 1,000,000, which may have a fraction. */
 export function readSeconds(flag: string, text: string, min: number): Parsed<number> {
-  const isValid = /^\d{1,5}(\.\d+)?$/.test(text.trim()) && Number(text) >= min;
-  return isValid ? ok(Number(text)) : badValue(flag, text, `seconds from ${min} to 99999`);
+  const isValid = /^\d{1,6}(\.\d+)?$/.test(text.trim()) && Number(text) >= min;
+  return isValid ? ok(Number(text)) : badValue(flag, text, `seconds from ${min} to 999999`);
 }
 
 export function readMilliseconds(flag: string, text: string): Parsed<number> {

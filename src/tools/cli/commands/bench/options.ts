@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { err, ok, type Result } from '../../../../base/result.ts';
-import type { CapacitySettings } from '../../../../service/measure/capacity.ts';
+import { type CapacitySettings, defaultWarmupMs } from '../../../../service/measure/capacity.ts';
 import {
   type DeploymentOptions,
   defaultDeploymentOptions,
@@ -21,7 +21,7 @@ import {
 
 /** A comparison has many short windows. A running deployment is warm, and gets a single window. */
 const defaultSeconds = {
-  comparison: { window: 1.5, warmup: 35 },
+  comparison: { window: 1.5, warmup: defaultWarmupMs / 1000 },
   deployment: { window: 10, warmup: 5 },
 };
 const defaultRounds = 12;

@@ -8,7 +8,7 @@ import {
 import { type Failure, inputError } from '../../failure.ts';
 import { type Engine, readEngine } from '../../options/engine.ts';
 import { type RuntimeFlags, readRuntimeFlags } from '../../options/runtime.ts';
-import { allParsed, optional, readInteger } from '../../options/values.ts';
+import { allParsed, optional, readInteger, readSeconds } from '../../options/values.ts';
 import type { AutoscaleFlags } from '../manage/autoscale.ts';
 
 export interface RunFlags extends RuntimeFlags, Omit<AutoscaleFlags, 'functions'> {
@@ -39,7 +39,7 @@ export async function readRunFlags(flags: RunFlags): Promise<Result<RunOptions, 
     engine: readEngine(flags.engine),
     port: optional(flags.port, (text) => readInteger('--port', text, 1, 65_535)),
     http: optional(flags.http, (text) => readInteger('--http', text, 0, 65_535)),
-    seconds: optional(flags.for, (text) => readInteger('--for', text, 1, 1_000_000)),
+    seconds: optional(flags.for, (text) => readSeconds('--for', text, 1)),
     load: optional(flags.clients, (text) => readInteger('--clients', text, 1, 100_000)),
     runtime: await readRuntimeFlags(flags),
   });
