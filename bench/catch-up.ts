@@ -29,7 +29,7 @@ function printPhase(name: string, { seconds, answers, longestWaitMs, replicas }:
 }
 
 const keys = Number(values.keys);
-const entry = new URL('../dist/src/service/runtime/node-process.js', import.meta.url);
+const entry = new URL('../dist/src/service/runtime/host-process.js', import.meta.url);
 const cluster = new StoreCluster(rangeStore(values.log), { entry: fileURLToPath(entry) });
 process.once('exit', () => cluster.remove());
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));

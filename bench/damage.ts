@@ -27,7 +27,7 @@ const outcomes: readonly (readonly [Outcome, string])[] = [
 ];
 
 const compiled = compileSources();
-const entry = compiledPath('src/service/runtime/node-process.ts', compiled);
+const entry = compiledPath('src/service/runtime/host-process.ts', compiled);
 const byEngine: (readonly Injection[])[] = [];
 try {
   for (const engines of ['node', 'dfir'] as const) {

@@ -106,7 +106,7 @@ export class Lab {
       gateway,
     };
     await eventually(`${name} answers`, () => post(store, store.put(0, 'first'), false));
-    return { ...store, pids: [...this.nodesOf(name).map(({ pid }) => pid), gateway] };
+    return { ...store, pids: [...new Set(this.nodesOf(name).map(({ pid }) => pid)), gateway] };
   }
 
   /** Returns the nodes of a deployment as they are now. */

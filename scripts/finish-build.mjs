@@ -26,7 +26,8 @@ const options = {
     // Child processes have their own entry points, so that they load only what they need.
     'src/tools/api/verify-worker.ts',
     'src/service/measure/load-process.ts',
-    'src/service/runtime/node-process.ts',
+    'src/service/runtime/host-process.ts',
+    'src/service/runtime/supervisor/code-generator.ts',
   ],
   outbase: '.',
   outdir: 'dist',

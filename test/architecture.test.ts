@@ -28,6 +28,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/service/dfir/build.ts',
     'src/service/runtime/runaway-calls.ts',
     'src/service/runtime/supervisor/child.ts',
+    'src/service/runtime/supervisor/code-generator.ts',
     'src/service/measure/load-child.ts',
   ],
   'node:fs': [
@@ -75,7 +76,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
  * The runtime files that use the clock and the process directly. The others receive them as values.
  */
 const runtimeEdge = [
-  'src/service/runtime/node-process.ts',
+  'src/service/runtime/host-process.ts',
   'src/service/wire/sockets.ts',
   'src/service/measure/load-process.ts',
 ];
@@ -115,7 +116,7 @@ const banned: readonly { readonly use: string; readonly allowed: readonly string
       'bench/operations.ts',
       'src/tools/cli/',
       'src/tools/api/verify-worker.ts',
-      'src/service/runtime/node-process.ts',
+      'src/service/runtime/host-process.ts',
       'src/service/measure/load-process.ts',
     ],
   },
@@ -125,7 +126,13 @@ const banned: readonly { readonly use: string; readonly allowed: readonly string
   },
   {
     use: 'process.argv',
-    allowed: ['src/tools/cli/', 'src/tools/api/verify-worker.ts', 'bench/', ...runtimeEdge],
+    allowed: [
+      'src/tools/cli/',
+      'src/tools/api/verify-worker.ts',
+      'src/service/runtime/supervisor/code-generator.ts',
+      'bench/',
+      ...runtimeEdge,
+    ],
   },
   { use: 'process.stdout', allowed: [...printers, 'test/'] },
   { use: 'process.stderr', allowed: [...printers, 'test/'] },

@@ -55,7 +55,7 @@ export class StoreCluster {
   readonly #members = new Map<number, number>();
   #lastId = 0;
 
-  /** `options.entry` must be the path of the compiled `node-process.ts`. */
+  /** `options.entry` must be the path of the compiled `host-process.ts`. */
   constructor(program: Program, options: Partial<DeploymentOptions>) {
     this.#supervisor = new Supervisor(program, {
       ...defaultDeploymentOptions,

@@ -167,7 +167,7 @@ export async function campaign(options: CampaignOptions): Promise<Campaign> {
   const compiled = compileSources();
   const cluster = new FaultCluster({
     program,
-    entry: compiledPath('src/service/runtime/node-process.ts', compiled),
+    entry: compiledPath('src/service/runtime/host-process.ts', compiled),
     seed,
     clients,
     network: true,

@@ -44,7 +44,7 @@ export async function overloads(factor: number): Promise<readonly (Overload & { 
       const options = {
         clients,
         folder,
-        entry: compiledPath('src/service/runtime/node-process.ts', compiled),
+        entry: compiledPath('src/service/runtime/host-process.ts', compiled),
         execArgv: [],
         statusMs: 50,
       };

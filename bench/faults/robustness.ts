@@ -35,7 +35,7 @@ export async function robustness(file: string, only: string): Promise<ReadonlyMa
     ...defaultDeploymentOptions,
     clients: overloadClients,
     folder,
-    entry: 'dist/src/service/runtime/node-process.js',
+    entry: 'dist/src/service/runtime/host-process.js',
     execArgv: [],
   });
   const run = new Run(supervisor);

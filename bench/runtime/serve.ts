@@ -12,7 +12,7 @@ import { InboundConnections } from '../../src/service/runtime/transport/inbound.
 import { ByteWriter } from '../../src/service/wire/byte-writer.ts';
 import { programCodecs } from '../../src/service/wire/program-codecs.ts';
 import { insecure, listenAt, systemClock, wallClockMs } from '../../src/service/wire/sockets.ts';
-import { openMembership, silentLogger } from '../../test/service/runtime/support/hosts.ts';
+import { openMembership, silentLogger } from '../../test/service/runtime/support/runners.ts';
 
 export type ServerKind = 'socket' | 'frames';
 

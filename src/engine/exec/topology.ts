@@ -2,7 +2,7 @@
  * The topology of a program: its nodes, their fault domains, and the routing of messages to nodes.
  * The simulator, the model checker, the runtime and the client all use this one numbering.
  *
- * There is one node (process) for each partition of each member of each group of each role. A
+ * There is one node for each partition of each member of each group of each role. A
  * member of a base role in one group, together with all components and partitions split from it, is
  * one fault domain (docs/explanations/correctness.md#faults).
  *
@@ -23,7 +23,7 @@ import { type ExternalFunctions, functionTable, scopeOf } from './functions.ts';
 import { partitionOf } from './route.ts';
 import type { Fact, Value } from './value.ts';
 
-/** One process of a running program. */
+/** One member of a role, or one partition of it. */
 export interface TopologyNode {
   /** Index into `Topology.nodes`. */
   readonly index: number;

@@ -81,7 +81,7 @@ export interface Deployment {
   readonly functions: string | null;
   /** True if the nodes run the binary of the DFIR engine. Gateways always run on Node.js. */
   readonly isCompiled: boolean;
-  /** See `HostOptions.waitsForPeers`. */
+  /** See `RunnerOptions.waitsForPeers`. */
   readonly waitsForPeers?: boolean;
   /** The name of the managed deployment, if this is one of its groups or has its gateways. */
   readonly partOf?: string;

@@ -2,20 +2,27 @@
  * Runs the groups of a managed deployment on this machine, each under a supervisor.
  *
  * `groups/gN` has the layout of a fixed deployment, and `groups/gN.group` is its record. All groups share
- * `credentials/`. `peers.json` tells clients where the directory is.
+ * `credentials/`, and the hosts that log to `logs/`. `peers.json` tells clients where the directory is.
  */
 
 import { readdirSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RoleSource } from '../../engine/exec/codegen/compile-kernel.ts';
 import { type GroupAddress, groupName } from '../client/catalog.ts';
 import type { Authority } from '../runtime/authority.ts';
 import { makeFolder } from '../runtime/make-folder.ts';
 import { replaceFile } from '../runtime/replace-file.ts';
+import { generateApart, type RoleSources } from '../runtime/supervisor/code-generator.ts';
+import { HostPool } from '../runtime/supervisor/colocation.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import { Supervisor } from '../runtime/supervisor/supervisor.ts';
 import { decodeRecord, encodeRecord, type GroupRecord, Platform } from './platform.ts';
 import { programOf } from './release.ts';
+
+/**
+ * A new group joins the existing hosts while each uses less than this part of its heap limit. A move
+ * may double their data for a while.
+ */
+const sharedHeapMax = 1 / 3;
 
 export class LocalPlatform extends Platform {
   /** By the number of the group. */
@@ -26,13 +33,15 @@ export class LocalPlatform extends Platform {
   isServing = false;
   readonly #options: DeploymentOptions;
   /** The text of each running group's release, and the code that was generated from it. */
-  readonly #generated = new Map<number, { text: string; sources: Map<string, RoleSource> }>();
+  readonly #generated = new Map<number, { text: string; sources: RoleSources }>();
+  readonly #hosts: HostPool;
   #portsUsed = 0;
   #isStopping = false;
 
   constructor(options: DeploymentOptions) {
     super();
     this.#options = options;
+    this.#hosts = new HostPool(options);
     for (const name of ['groups', 'logs']) makeFolder(join(options.folder, name), 0o700);
   }
 
@@ -53,7 +62,8 @@ export class LocalPlatform extends Platform {
     return ids.map((id) => [id, decodeRecord(readFileSync(`${this.#folderOf(id)}.group`))]);
   }
 
-  protected async createRecord(id: number, record: GroupRecord): Promise<GroupRecord> {
+  protected async createRecord(id: number, proposed: GroupRecord): Promise<GroupRecord> {
+    const record = { ...proposed, hasOwnHosts: !this.#hostsHaveRoom() };
     replaceFile(`${this.#folderOf(id)}.group`, encodeRecord(record));
     return record;
   }
@@ -75,20 +85,31 @@ export class LocalPlatform extends Platform {
     replaceFile(join(this.#options.folder, name), text);
   }
 
-  async #launch(id: number, { release, identity }: GroupRecord): Promise<Supervisor> {
-    if (this.#isStopping) throw new Error('the deployment is stopping');
-    const { portBase, onEvent, seed, folder } = this.#options;
-    const { text } = release;
+  #hostsHaveRoom(): boolean {
+    const nodes = [...this.supervisors.values()].flatMap((supervisor) => supervisor.nodes);
+    const bytesMax = sharedHeapMax * this.room().memory;
+    return nodes.every(({ status }) => (status?.residentBytes ?? 0) < bytesMax);
+  }
+
+  async #launch(id: number, { release, identity, hasOwnHosts }: GroupRecord): Promise<Supervisor> {
+    const { portBase, onEvent, seed, folder, limits } = this.#options;
+    const { text, colocation = [] } = release;
+    const program = programOf(release, identity);
+    const known = [...this.#generated.values()].find((each) => each.text === text)?.sources;
     const sources =
-      [...this.#generated.values()].find((each) => each.text === text)?.sources ?? new Map();
+      known ?? (this.isServing ? await generateApart(program, limits.exec) : new Map());
+    if (this.#isStopping) throw new Error('the deployment is stopping');
     this.#generated.set(id, { text, sources });
-    const supervisor = new Supervisor(programOf(release, identity), {
+    const prefix = hasOwnHosts ? `${groupName(id)}-` : '';
+    const supervisor = new Supervisor(program, {
       ...this.#options,
       folder: this.#folderOf(id),
       seed: seed + 1000 * id,
       places: release.places,
       portBase: portBase === null ? null : portBase + this.#portsUsed,
+      hostOf: this.#hosts.place(colocation, id, prefix),
       group: {
+        name: groupName(id),
         authority: this.authority,
         revokedFile: join(folder, 'revoked'),
         isAdded: this.isServing,

@@ -15,6 +15,8 @@ export interface GroupRecord {
   /** See `programOf`. */
   readonly identity: number;
   readonly release: Release;
+  /** True if the hosts of the other groups had no room for this one. */
+  readonly hasOwnHosts?: boolean;
 }
 
 export function encodeRecord(record: GroupRecord): Buffer {

@@ -12,6 +12,7 @@ import { loadProgram } from '../../language/syntax/load.ts';
 import type { GroupInterface } from '../client/catalog.ts';
 import type { Field } from '../client/service.ts';
 import type { Spread } from '../emit/deployment.ts';
+import type { Colocation } from '../runtime/supervisor/colocation.ts';
 
 export interface Release extends GroupInterface {
   /** The flat program, and the name of its parameter that tells groups apart. */
@@ -19,6 +20,8 @@ export interface Release extends GroupInterface {
   readonly identityParameter: string;
   readonly places: ClausePlaces;
   readonly processes: number;
+  /** Present if its nodes share hosts. Only `run` can follow it. */
+  readonly colocation?: Colocation | undefined;
   /** A text such as `batched paxos`. */
   readonly log: string;
   readonly tolerates: number;

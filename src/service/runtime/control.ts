@@ -1,17 +1,21 @@
-/** The control messages that the supervisor and a node process exchange over IPC. */
+/** The control messages that the supervisor and its nodes exchange over IPC. */
 
 import type { MetricObjectWithValues, MetricValue } from 'prom-client';
-import type { RoleSource } from '../../engine/exec/codegen/compile-kernel.ts';
 import type { Address } from '../wire/stream.ts';
 import type { NodeFailure, NodeSettings } from './serve-node.ts';
 import type { NodeStatus } from './status.ts';
 import type { ThrottleSetting } from './throttle.ts';
 import { recordBytes } from './volume.ts';
 
-/** The first message to a process. */
+/** The argument of a child of the supervisor. Without it, importing its entry has no side effects. */
+export const CHILD_FLAG = '--compart-node';
+
+/** The first message to a node. */
 export interface StartNode {
   readonly kind: 'start';
   readonly settings: NodeSettings;
+  /** The node's name in the log of its host, which may have nodes of several groups. */
+  readonly label: string;
   /** Interval between status reports. */
   readonly statusMs: number;
 }
@@ -19,8 +23,10 @@ export interface StartNode {
 /** One metric with its series, as `Registry.getMetricsAsJSON` returns it. */
 export type MetricObject = MetricObjectWithValues<MetricValue<string>>;
 
-export type ToNode =
-  | StartNode
+export type ToNode = StartNode | NodeOrder;
+
+/** A message to a node that has been started. */
+export type NodeOrder =
   | { readonly kind: 'peers'; readonly addresses: readonly (Address | null)[] }
   /** Requests a status report now. */
   | { readonly kind: 'report' }
@@ -51,14 +57,24 @@ export type FromNode =
       /** Describes the torn write that recovery discarded, or null. */
       readonly cut: string | null;
     }
-  /** The code that the process has generated, because it was started without any. */
-  | { readonly kind: 'source'; readonly source: RoleSource }
   | { readonly kind: 'status'; readonly status: ProcessStatus }
   | { readonly kind: 'metrics'; readonly metrics: readonly MetricObject[] }
   | { readonly kind: 'failed'; readonly failure: NodeFailure };
 
+/** A message for one node of a host. The supervisor chooses the number when it starts the node. */
+export interface ToHost {
+  readonly node: number;
+  readonly message: ToNode;
+}
+
+export interface FromHost {
+  readonly node: number;
+  /** Null once the node has stopped or failed, and has released its folder and ports. */
+  readonly message: FromNode | null;
+}
+
 /**
- * The status of a node, with the resource usage of its process. The field names appear in
+ * The status of a node, with the resource usage of its whole process. The field names appear in
  * `run --json`.
  */
 export interface ProcessStatus extends NodeStatus {

@@ -84,9 +84,8 @@ export class Marks {
 
   /** Replaces each file atomically and durably, and keeps it open. Throws system errors. */
   create(disk: Disk): void {
-    this.#file?.close();
+    this.close();
     this.#file = disk.create(`${MARKS_FILE}.new`);
-    this.#tickFile?.close();
     this.#tickFile = disk.create(`${TICK_FILE}.new`);
     this.#unwrittenTick ??= 0;
     this.write();
@@ -95,6 +94,14 @@ export class Marks {
     disk.rename(`${MARKS_FILE}.new`, MARKS_FILE);
     // After a slow flush, the renamed file would look backdated.
     this.#file.overwriteBlocking(this.#bytes);
+  }
+
+  /** Later changes stay in memory, until the next `create`. */
+  close(): void {
+    this.#file?.close();
+    this.#tickFile?.close();
+    this.#file = null;
+    this.#tickFile = null;
   }
 
   /** Hands the changes to the operating system. Throws system errors. */

@@ -1,19 +1,20 @@
 /**
- * Connects a node to real sockets, a folder and a metrics port. `optimize node` and the processes of
+ * Connects a node to real sockets, a folder and a metrics port. `optimize node` and the hosts of
  * `optimize run` both start here.
  */
 
 import type { Registry } from 'prom-client';
 import { defined } from '../../base/assert.ts';
 import { Prng } from '../../base/prng.ts';
-import { err, ok, type Result } from '../../base/result.ts';
+import { err, map, ok, type Result } from '../../base/result.ts';
 import type { RoleSource } from '../../engine/exec/codegen/compile-kernel.ts';
 import { compileRole, defaultCompileOptions } from '../../engine/exec/compile.ts';
 import type { ClausePlaces } from '../../engine/exec/fault.ts';
 import { memberCount, wireTopology } from '../../engine/exec/topology.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
-import { type Credentials, revocationReader } from '../wire/identity.ts';
+import { type Credentials, ownIdentities, revocationReader } from '../wire/identity.ts';
+import type { LocalNetwork } from '../wire/local-network.ts';
 import { bind, dialer, listenAt, wallClockMs } from '../wire/sockets.ts';
 import { type Address, type Clock, printAddress } from '../wire/stream.ts';
 import { lockFolder } from './folder-lock.ts';
@@ -24,8 +25,8 @@ import type { Durability } from './log/durable-log.ts';
 import type { Logger } from './logger.ts';
 import { addExpiry, nodeMetrics } from './metrics.ts';
 import type { Batching } from './node/dispatcher.ts';
-import { type HostFailure, NodeHost, orSystemError } from './node/host.ts';
 import { lacksDurableWitness } from './node/membership.ts';
+import { NodeRunner, orSystemError, type RunnerFailure } from './node/runner.ts';
 import { guardedFunctions } from './runaway-calls.ts';
 import { reportFault } from './status.ts';
 import { type ProgramRecord, writeRecord } from './volume.ts';
@@ -65,44 +66,65 @@ export interface NodeSettings {
   /** The file that lists the revoked certificates, if there is one. */
   readonly revokedFile?: string | undefined;
   readonly folder: string;
-  /** See `HostOptions.expectsData`. */
+  /** See `RunnerOptions.expectsData`. */
   readonly expectsData: boolean;
-  /** See `HostOptions.waitsForPeers`. */
+  /** See `RunnerOptions.waitsForPeers`. */
   readonly waitsForPeers?: boolean;
 }
 
 export interface NodeFailure {
-  readonly kind: HostFailure | 'port' | 'bug';
+  readonly kind: RunnerFailure | 'port' | 'bug';
   readonly message: string;
 }
 
 export interface NodeEnvironment {
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Connects the nodes of this process. */
+  readonly network: LocalNetwork;
   readonly defer: (call: () => void) => void;
   /** Called when the node's readiness or its links may have changed. */
   readonly onChange: () => void;
-  /** Called when the node has stopped for good. The process should exit. */
+  /** Called when the node has stopped for good. It keeps its folder and ports until `stop`. */
   readonly onFailed: (failure: NodeFailure) => void;
 }
 
 export interface ServedNode {
   /** Starts once it is told its peers. */
-  readonly host: NodeHost;
+  readonly runner: NodeRunner;
   readonly address: Address;
   readonly metricsAddress: Address | null;
   readonly registry: Registry;
   /** See `lacksDurableWitness`. */
   readonly isUnwitnessed: boolean;
+  /** Stops gracefully, and releases the folder and the ports. Call it only once. */
+  readonly stop: () => Promise<void>;
 }
 
-/** Recovers the node and starts to listen. The folder stays locked until the process exits. */
+/** Undoes one step of a node's start. */
+type Release = () => void | Promise<void>;
+
+/** Recovers the node and starts to listen. After a failure, its folder and ports are free again. */
 export async function serveNode(
   settings: NodeSettings,
   environment: NodeEnvironment,
 ): Promise<Result<ServedNode, NodeFailure>> {
+  const releases: Release[] = [];
+  const stop = async (): Promise<void> => {
+    for (const release of releases.toReversed()) await release();
+  };
+  const started = await start(settings, environment, releases);
+  if (started.kind === 'err') await stop();
+  return map(started, (node) => ({ ...node, stop }));
+}
+
+async function start(
+  settings: NodeSettings,
+  environment: NodeEnvironment,
+  releases: Release[],
+): Promise<Result<Omit<ServedNode, 'stop'>, NodeFailure>> {
   const { program, name, limits, credentials, folder } = settings;
-  const { logger } = environment;
+  const { logger, network } = environment;
   const functions = await importFunctions(settings.functionsFile);
   const topology = wireTopology(program, functions);
   const identity = defined(
@@ -112,13 +134,15 @@ export async function serveNode(
   let disk: Disk;
   try {
     disk = folderDisk(folder);
-    process.on('exit', lockFolder(folder));
+    const unlock = lockFolder(folder);
+    process.on('exit', unlock);
+    releases.push(unlock, () => void process.off('exit', unlock));
   } catch (thrown) {
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
     return err({ kind: 'log', message: `cannot use ${folder}: ${reason}` });
   }
   const onFault = (fault: string): void =>
-    reportFault({ counters: host.status().counters, logger }, fault);
+    reportFault({ counters: runner.status().counters, logger }, fault);
   const code = compileRole(program, defined(roleNamed(program, identity.role), 'a role'), {
     ...defaultCompileOptions,
     limits: limits.exec,
@@ -126,9 +150,9 @@ export async function serveNode(
     functions: { ...guardedFunctions(program, disk, onFault), ...functions },
     members: (role) => memberCount(program, role, settings.clients),
   });
-  const { registry, timings, server } = nodeMetrics(name, () => host.status());
+  const { registry, timings, server } = nodeMetrics(name, () => runner.status());
   if (credentials !== null) addExpiry(registry, credentials);
-  const opened = NodeHost.open({
+  const opened = NodeRunner.open({
     ...settings,
     ...environment,
     topology,
@@ -136,18 +160,19 @@ export async function serveNode(
     code,
     disk,
     timings,
-    dial: dialer(credentials),
+    dial: network.dialer(dialer(credentials), credentials && ownIdentities(credentials)),
     prng: Prng.fromSeed(settings.seed + identity.index),
     wallClockMs: () => Math.round(wallClockMs()),
     onFailed: (kind, message) => environment.onFailed({ kind, message }),
   });
   if (opened.kind === 'err') return err({ kind: 'log', message: opened.error });
-  const host: NodeHost = opened.value;
+  const runner: NodeRunner = opened.value;
+  releases.push(() => new Promise((resolve) => runner.stop(resolve)));
   const recorded = orSystemError(disk, () => ok(writeRecord(disk, settings.texts)));
   if (recorded.kind === 'err') return err({ kind: 'disk', message: recorded.error });
-  if (host.truncated !== null) logger.warn({ at: host.truncated }, 'discarded a torn write');
+  if (runner.truncated !== null) logger.warn({ at: runner.truncated }, 'discarded a torn write');
   const onUnauthenticated = (reason: string): void => {
-    const { refused } = host.status().counters;
+    const { refused } = runner.status().counters;
     refused.unauthenticated = (refused.unauthenticated ?? 0) + 1;
     logger.warn({ reason }, 'a TLS handshake failed');
   };
@@ -158,20 +183,22 @@ export async function serveNode(
   const listener = await listenAt(
     settings.address,
     { ...listening, readRevoked, onUnauthenticated },
-    host.accept,
+    runner.accept,
   );
   if (listener.kind === 'err') return portFailure(settings.address, listener.error);
+  const { address } = listener.value;
+  releases.push(listener.value.close, network.listen(address, runner.accept));
   let { metricsAddress } = settings;
   if (metricsAddress !== null) {
     const bound = await bind(server, metricsAddress);
     if (bound.kind === 'err') return portFailure(metricsAddress, bound.error);
     metricsAddress = bound.value.address;
+    releases.push(bound.value.close, () => server.closeAllConnections());
   }
-  const { address } = listener.value;
   const metrics = metricsAddress && printAddress(metricsAddress);
   logger.info({ address: printAddress(address), metrics, tls: credentials !== null }, 'listening');
   const isUnwitnessed = lacksDurableWitness(topology, identity);
-  return ok({ host, address, metricsAddress, registry, isUnwitnessed });
+  return ok({ runner, address, metricsAddress, registry, isUnwitnessed });
 }
 
 function portFailure(address: Address, code: string): Result<never, NodeFailure> {

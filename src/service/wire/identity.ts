@@ -47,9 +47,14 @@ export function rangesOf(identities: readonly string[]): readonly ClientRange[] 
   });
 }
 
+/** Returns the identities that these credentials prove. Throws if the certificate is malformed. */
+export function ownIdentities({ cert }: Credentials): readonly string[] {
+  return identitiesOf(new X509Certificate(cert).subjectAltName);
+}
+
 /** Returns the client ids that these credentials may use. Throws if the certificate is malformed. */
-export function clientRanges({ cert }: Credentials): readonly ClientRange[] {
-  return rangesOf(identitiesOf(new X509Certificate(cert).subjectAltName));
+export function clientRanges(credentials: Credentials): readonly ClientRange[] {
+  return rangesOf(ownIdentities(credentials));
 }
 
 /**

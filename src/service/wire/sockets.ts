@@ -158,7 +158,8 @@ function secureServer(credentials: Credentials, options: ListenOptions, accept: 
       const revoked = readRevoked();
       for (const [socket, serial] of serials) if (revoked.includes(serial)) socket.destroy();
     };
-    setInterval(closeRevoked, revocationMs).unref();
+    const timer = setInterval(closeRevoked, revocationMs).unref();
+    server.on('close', () => clearInterval(timer));
   }
   server.on('secureConnection', (socket) => {
     pending.delete(keyOf(socket));

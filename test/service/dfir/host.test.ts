@@ -27,7 +27,7 @@ import { programOf } from '../runtime/support/values.ts';
 import { binaryOf, type Engines, runningOn } from './support/binaries.ts';
 
 const seed = 30;
-const entry = compiledPath('src/service/runtime/node-process.ts');
+const entry = compiledPath('src/service/runtime/host-process.ts');
 
 test(
   `an optimized Paxos on both engines stays linearizable (seed ${seed})`,

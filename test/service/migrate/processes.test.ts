@@ -38,7 +38,7 @@ async function migrateAround(engines: Engines): Promise<void> {
   let lastId = 0;
 
   const serve = async (origin: Lineage, folder: string, stage: number): Promise<void> => {
-    const entry = compiledPath('src/service/runtime/node-process.ts');
+    const entry = compiledPath('src/service/runtime/host-process.ts');
     const options = {
       folder,
       origin,

@@ -15,12 +15,12 @@ import { ClientConnection } from '../../../src/service/client/connection.ts';
 import { defaultRuntimeLimits } from '../../../src/service/runtime/limits.ts';
 import type { Durability } from '../../../src/service/runtime/log/durable-log.ts';
 import type { Batching } from '../../../src/service/runtime/node/dispatcher.ts';
-import type { NodeHost } from '../../../src/service/runtime/node/host.ts';
+import type { NodeRunner } from '../../../src/service/runtime/node/runner.ts';
 import { newCounters } from '../../../src/service/runtime/status.ts';
 import { InboundConnections } from '../../../src/service/runtime/transport/inbound.ts';
-import { openHost, openMembership, silentLogger } from './support/hosts.ts';
 import { type MemoryDisk, memoryDisk } from './support/memory-disk.ts';
 import { MemoryNetwork, TestClock } from './support/memory-network.ts';
+import { openMembership, openRunner, silentLogger } from './support/runners.ts';
 import { programOf } from './support/values.ts';
 
 const program = programOf(`
@@ -69,7 +69,7 @@ class NodeFixture {
   readonly clock = new TestClock();
   readonly network = new MemoryNetwork(Prng.fromSeed(1));
   readonly disk: MemoryDisk;
-  readonly node: NodeHost;
+  readonly node: NodeRunner;
   /** The `isPaused` of each ping that the node's sibling has received, if it has a sibling. */
   readonly pings: boolean[] = [];
   readonly #siblingNetwork = new MemoryNetwork(Prng.fromSeed(3));
@@ -96,7 +96,7 @@ class NodeFixture {
       defer: (call: () => void) => void this.#deferred.push(call),
     };
     const { members } = topology;
-    this.node = openHost({
+    this.node = openRunner({
       ...shared,
       identity: at(deployed.nodes, 0),
       code: compileRole(program, role, { ...defaultCompileOptions, limits: limits.exec, members }),

@@ -21,7 +21,7 @@ import { isAlive, TestCluster } from './support/cluster.ts';
 import { paxosAs, valueInReply } from './support/paxos.ts';
 import { programOf } from './support/values.ts';
 
-const nodeEntry = compiledPath('src/service/runtime/node-process.ts');
+const nodeEntry = compiledPath('src/service/runtime/host-process.ts');
 let current: TestCluster | null = null;
 
 afterEach(() => {

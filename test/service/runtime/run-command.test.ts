@@ -12,7 +12,7 @@ test.each([
   [['--for', '0'], '--for'],
   [['--clients', 'many'], '--clients'],
   [['--port', '70000'], '--port'],
-  [['--port', '65534'], 'at most 65532, because each of the 4 processes needs its own port'],
+  [['--port', '65534'], 'at most 65532, because each of the 4 nodes needs its own port'],
   [['--set', 'participants=no'], '--set'],
 ] as const)('%j is rejected before anything starts', async (flags, message) => {
   const { status, out, err } = await run('run', 'voting.ir', ...flags);

@@ -6,9 +6,9 @@ import { Prng } from '../../../src/base/prng.ts';
 import { compileRole, defaultCompileOptions } from '../../../src/engine/exec/compile.ts';
 import { topologyOf } from '../../../src/engine/exec/topology.ts';
 import { defaultRuntimeLimits } from '../../../src/service/runtime/limits.ts';
-import { openHost } from './support/hosts.ts';
 import { memoryDisk } from './support/memory-disk.ts';
 import { MemoryNetwork, TestClock } from './support/memory-network.ts';
+import { openRunner } from './support/runners.ts';
 import { programOf } from './support/values.ts';
 
 const program = programOf(`
@@ -38,7 +38,7 @@ test('repeated requests neither pile up transfers nor restart the sender', () =>
   const deferred: (() => void)[] = [];
   const hosts = topology.nodes.map((identity, index) => {
     const options = { ...defaultCompileOptions, members: topology.members };
-    const host = openHost({
+    const host = openRunner({
       ...{ topology, identity, limits, clock },
       code: compileRole(program, at(program.roles, index), options),
       disk: memoryDisk(),

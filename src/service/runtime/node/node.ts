@@ -50,9 +50,9 @@ import { Queue } from './queue.ts';
 import { Timers } from './timers.ts';
 import { membersAmong, type OnWaveDone, Waves } from './waves.ts';
 
-/** The reason why a node ended itself. `host.ts` decides what follows. */
+/** The reason why a node ended itself. `runner.ts` decides what follows. */
 export type EndReason =
-  /** See `HostFailure`. */
+  /** See `RunnerFailure`. */
   | 'program'
   | 'limit'
   | 'disk'

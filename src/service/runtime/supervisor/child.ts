@@ -1,26 +1,41 @@
-/** The supervisor's handle on one node process, with its IPC channel. */
+/** The supervisor's handles on its child processes: hosts, and compiled engines with one node each. */
 
 import { type ChildProcess, fork, spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
 import { parseJson } from '../../../base/json-document.ts';
-import { controlLine, type FromNode, type ToNode } from '../control.ts';
-import { NODE_ENTRY, NODE_FLAG } from '../node-process.ts';
+import {
+  CHILD_FLAG,
+  controlLine,
+  type FromHost,
+  type FromNode,
+  type ToHost,
+  type ToNode,
+} from '../control.ts';
+import { HOST_ENTRY } from '../host-process.ts';
+
+/** One node in a child process. */
+export interface NodeChild {
+  /** Null if the process could not be started. */
+  readonly pid: number | null;
+  /** Does nothing if the process is dead. */
+  readonly send: (message: ToNode) => void;
+  /** Kills the process, with all its nodes. */
+  readonly kill: () => void;
+}
 
 export interface ChildEvents {
   readonly onMessage: (message: FromNode) => void;
   /**
-   * Called exactly once. `how` is the exit status, the signal name, or the error that prevented the
-   * start.
+   * Called exactly once, when the node has left its host or the process has ended. `how` is then the
+   * exit status, the signal name, or the error that prevented the start.
    */
   readonly onExit: (how: string) => void;
 }
 
-export interface ChildOptions {
-  /** Path of a compiled engine to run instead of Node.js, or null. */
-  readonly binary: string | null;
-  /** Path of the entry module, or null for `node-process.ts`. */
+export interface HostOptions {
+  /** Path of the entry module, or null for `host-process.ts`. */
   readonly entry: string | null;
   /** Receives the standard output and standard error of the process. */
   readonly logFile: string;
@@ -44,65 +59,77 @@ export const collectorFlags: readonly string[] = [
   '--no-memory-reducer',
 ];
 
-export class NodeChild {
-  readonly #process: ChildProcess;
-  readonly send: (message: ToNode) => void;
+interface HostProcess {
+  readonly child: ChildProcess;
+  readonly nodes: Map<number, ChildEvents>;
+}
 
-  /** Starts the process. Throws the system error if that fails. */
-  constructor(options: ChildOptions, events: ChildEvents) {
-    const { binary, logFile } = options;
-    const log = openSync(logFile, 'a', 0o600);
-    try {
-      const started =
-        binary === null ? forkNode(options, log, events) : spawnBinary(binary, log, events);
-      this.#process = started.child;
-      this.send = started.send;
-    } finally {
-      closeSync(log);
-    }
-    let hasExited = false;
-    const reportExit = (how: string): void => {
-      if (hasExited) return;
-      hasExited = true;
-      events.onExit(how);
-    };
-    this.#process.on('error', (error) => {
-      if (this.#process.pid === undefined) reportExit(error.message);
+/** A host has a process while it has nodes. After a crash, the first node to return starts another. */
+export class Host {
+  readonly #options: HostOptions;
+  #current: HostProcess | null = null;
+  #lastNode = 0;
+
+  constructor(options: HostOptions) {
+    this.#options = options;
+  }
+
+  /** Adds a node, whose first message must be `start`. Throws the system error if that fails. */
+  add(events: ChildEvents): NodeChild {
+    this.#current ??= this.#fork();
+    const { child, nodes } = this.#current;
+    const node = ++this.#lastNode;
+    nodes.set(node, events);
+    return handleOf(child, (message) => {
+      if (child.connected) child.send({ node, message } satisfies ToHost, () => undefined);
     });
-    // The last lines of a binary may arrive after `exit`, but not after `close`.
-    this.#process.on(binary === null ? 'exit' : 'close', (code, signal) =>
-      reportExit(signal ?? `status ${code}`),
+  }
+
+  #fork(): HostProcess {
+    const { entry, execArgv, logFile } = this.#options;
+    // With this variable, Node.js parses all root certificates at start-up. Nodes use none.
+    const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
+    const child = withLog(logFile, (log) =>
+      fork(entry ?? HOST_ENTRY, [CHILD_FLAG], {
+        stdio: ['ignore', log, log, 'ipc'],
+        serialization: 'advanced',
+        env,
+        execArgv: [...collectorFlags, ...(execArgv ?? process.execArgv)],
+      }),
     );
+    const host: HostProcess = { child, nodes: new Map() };
+    child.on('message', (message) => this.#handleMessage(host, message as FromHost));
+    watchExit(child, 'exit', (how) => {
+      if (this.#current === host) this.#current = null;
+      for (const { onExit } of host.nodes.values()) onExit(how);
+      host.nodes.clear();
+    });
+    return host;
   }
 
-  get pid(): number | null {
-    return this.#process.pid ?? null;
-  }
-
-  kill(): void {
-    this.#process.kill('SIGKILL');
+  #handleMessage(host: HostProcess, { node, message }: FromHost): void {
+    const events = host.nodes.get(node);
+    if (events === undefined) return;
+    if (message !== null) events.onMessage(message);
+    else if (host.nodes.size > 1) {
+      host.nodes.delete(node);
+      events.onExit('stopped');
+    } else {
+      // The last node has left only when the process is gone, so that a stop leaves none behind.
+      this.#current = null;
+      if (host.child.connected) host.child.disconnect();
+    }
   }
 }
 
-/** A process, and the function that sends to it. Sending to a dead process does nothing. */
-type Started = { readonly child: ChildProcess; readonly send: (message: ToNode) => void };
-
-function forkNode({ entry, execArgv }: ChildOptions, log: number, events: ChildEvents): Started {
-  // With this variable, Node.js parses all root certificates at start-up. Nodes use none.
-  const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
-  const child = fork(entry ?? NODE_ENTRY, [NODE_FLAG], {
-    stdio: ['ignore', log, log, 'ipc'],
-    serialization: 'advanced',
-    env,
-    execArgv: [...collectorFlags, ...(execArgv ?? process.execArgv)],
-  });
-  child.on('message', (message) => events.onMessage(message as FromNode));
-  return { child, send: (message) => child.connected && child.send(message, () => undefined) };
-}
-
-/** The messages are JSON lines on file descriptor 3, so that external functions may print. */
-function spawnBinary(binary: string, log: number, events: ChildEvents): Started {
-  const child = spawn(binary, [NODE_FLAG], { stdio: ['ignore', log, log, 'pipe'] });
+/**
+ * Starts a compiled engine. The messages are JSON lines on file descriptor 3, so that external
+ * functions may print. Throws the system error if that fails.
+ */
+export function spawnBinary(binary: string, logFile: string, events: ChildEvents): NodeChild {
+  const child = withLog(logFile, (log) =>
+    spawn(binary, [CHILD_FLAG], { stdio: ['ignore', log, log, 'pipe'] }),
+  );
   const socket = child.stdio[3] as Duplex;
   createInterface({ input: socket })
     .on('error', () => undefined)
@@ -112,5 +139,32 @@ function spawnBinary(binary: string, log: number, events: ChildEvents): Started 
       if (message.kind === 'ok') events.onMessage(message.value as FromNode);
     });
   socket.on('error', () => undefined);
-  return { child, send: (message) => socket.write(controlLine(message)) };
+  // The last lines may arrive after `exit`, but not after `close`.
+  watchExit(child, 'close', events.onExit);
+  return handleOf(child, (message) => socket.write(controlLine(message)));
+}
+
+function handleOf(child: ChildProcess, send: NodeChild['send']): NodeChild {
+  return { pid: child.pid ?? null, send, kill: () => child.kill('SIGKILL') };
+}
+
+function withLog(file: string, start: (log: number) => ChildProcess): ChildProcess {
+  const log = openSync(file, 'a', 0o600);
+  try {
+    return start(log);
+  } finally {
+    closeSync(log);
+  }
+}
+
+function watchExit(child: ChildProcess, event: 'exit' | 'close', onExit: (how: string) => void) {
+  let hasExited = false;
+  const report = (how: string): void => {
+    if (!hasExited) onExit(how);
+    hasExited = true;
+  };
+  child.on('error', (error) => {
+    if (child.pid === undefined) report(error.message);
+  });
+  child.on(event, (code, signal) => report(signal ?? `status ${code}`));
 }

@@ -1,6 +1,5 @@
 /** Options for running a program as processes on this machine. */
 
-import type { RoleSource } from '../../../engine/exec/codegen/compile-kernel.ts';
 import type { ClausePlaces } from '../../../engine/exec/fault.ts';
 import type { ExternalFunctions } from '../../../engine/exec/functions.ts';
 import type { TopologyNode } from '../../../engine/exec/topology.ts';
@@ -11,6 +10,8 @@ import { defaultRuntimeLimits, type RuntimeLimits } from '../limits.ts';
 import type { Durability } from '../log/durable-log.ts';
 import type { Batching } from '../node/dispatcher.ts';
 import type { Lineage } from '../volume.ts';
+import type { Host } from './child.ts';
+import type { RoleSources } from './code-generator.ts';
 import { defaultRestartOptions, type RestartOptions } from './restart-policy.ts';
 
 export interface DeploymentOptions {
@@ -39,12 +40,14 @@ export interface DeploymentOptions {
    * running group can be replaced.
    */
   readonly group?: {
+    /** For example `g2`. */
+    readonly name: string;
     readonly authority: Authority | null;
     readonly revokedFile: string;
     /** True if other groups serve clients already. */
     readonly isAdded: boolean;
     /** The generated code by role, which all groups of one release share. */
-    readonly sources: Map<string, RoleSource>;
+    readonly sources: RoleSources;
   };
   /** Deadline for all processes to start and connect. */
   readonly startMs: number;
@@ -59,7 +62,9 @@ export interface DeploymentOptions {
   readonly statusMs: number;
   /** Returns the path of the compiled engine that runs a node, or null to run it on Node.js. */
   readonly binaryOf: (program: Program, node: TopologyNode) => string | null;
-  /** Path of the entry module of the processes, or null for `node-process.ts`. */
+  /** Returns the host that a node on Node.js shares with others, or null for a process of its own. */
+  readonly hostOf: (node: TopologyNode) => Host | null;
+  /** Path of the entry module of the processes, or null for `host-process.ts`. */
   readonly entry: string | null;
   /** Node.js flags for the processes, or null to inherit those of this process. */
   readonly execArgv: readonly string[] | null;
@@ -74,7 +79,7 @@ export interface DeploymentOptions {
   ) => readonly (Address | null)[];
 }
 
-/** A change in the state of a process. The field names appear in `run --json`. */
+/** A change in the state of a node. The field names appear in `run --json`. */
 export interface DeploymentEvent {
   readonly kind: 'exited' | 'restarting' | 'up' | 'failed' | 'fault' | 'controller' | 'autoscaler';
   readonly node: string;
@@ -100,6 +105,7 @@ export const defaultDeploymentOptions: Omit<DeploymentOptions, 'folder'> = {
   graceMs: 5_000,
   statusMs: 1_000,
   binaryOf: () => null,
+  hostOf: () => null,
   entry: null,
   execArgv: null,
   onEvent: () => undefined,

@@ -1,7 +1,7 @@
 /**
- * The orchestrator of `optimize run`. It issues credentials, starts the processes of a program,
- * distributes their addresses, starts them again when they die, and stops them. The nodes need nothing
- * else from it. All processes exit when it does.
+ * The orchestrator of `optimize run`. It issues credentials, starts the nodes of a program on their
+ * hosts, distributes their addresses, starts them again when they die, and stops them. The nodes need
+ * nothing else from it. All processes exit when it does.
  */
 
 import { join } from 'node:path';
@@ -22,7 +22,8 @@ import type { FromNode, MetricObject, ProcessStatus } from '../control.ts';
 import type { NodeFailure } from '../serve-node.ts';
 import type { ThrottleSetting } from '../throttle.ts';
 import { type ProgramRecord, programRecord } from '../volume.ts';
-import { NodeChild } from './child.ts';
+import { type ChildEvents, Host, type NodeChild, spawnBinary } from './child.ts';
+import type { RoleSources } from './code-generator.ts';
 import { DeploymentFolder } from './deployment-folder.ts';
 import type { DeploymentEvent, DeploymentOptions } from './deployment-options.ts';
 import { listenDeadlineMs, restartDelayMs, wasHealthy } from './restart-policy.ts';
@@ -58,8 +59,7 @@ export class Supervisor {
   readonly #folder: DeploymentFolder;
   readonly #texts: ProgramRecord;
   readonly #records: readonly NodeRecord[];
-  /** The generated code, by role. */
-  readonly #sources: Map<string, RoleSource>;
+  readonly #sources: RoleSources;
   #credentials: Credentials | null = null;
   #dial = dialer(null);
   /** A throttled process takes this many times as long to report. */
@@ -227,7 +227,7 @@ export class Supervisor {
     for (const record of this.#records) {
       record.credentials = (await authority?.issueNode(record.identity.name, false)) ?? null;
       this.#spawn(record);
-      // All processes at once would starve the groups that serve on this machine.
+      // All nodes at once would starve the groups that serve on this machine.
       if (this.#options.group?.isAdded) await this.#until(() => isDecided(record));
     }
     await this.#until(() => this.#records.every(isDecided));
@@ -297,13 +297,7 @@ export class Supervisor {
     const binary = this.#options.binaryOf(this.topology.program, identity);
     let child: NodeChild;
     try {
-      child = new NodeChild(
-        { ...this.#options, binary, logFile: this.#folder.logFile(identity) },
-        {
-          onMessage: (message) => this.#handleMessage(record, message),
-          onExit: (how) => this.#handleExit(record, how),
-        },
-      );
+      child = this.#startChild(record, binary);
     } catch (thrown) {
       const reason = thrown instanceof Error ? thrown.message : String(thrown);
       this.#problem ??= { kind: 'spawn', message: `cannot start ${identity.name}: ${reason}` };
@@ -311,10 +305,7 @@ export class Supervisor {
       return;
     }
     record.child = child;
-    // Generating code here would hold up a gateway that serves the other groups.
-    const isGeneratedHere = binary === null && this.#options.group?.isAdded !== true;
-    if (isGeneratedHere) this.#generateSource(identity.role);
-    this.#sendStart(record, child, binary === null ? this.#sources.get(identity.role) : undefined);
+    this.#sendStart(record, child, binary === null ? this.#sourceOf(identity.role) : undefined);
     // A fixed deployment has one deadline for the first start of all processes.
     if (record.restarts === 0 && this.#options.group === undefined) return;
     const { startMs, leaseMs } = this.#options;
@@ -325,11 +316,23 @@ export class Supervisor {
     });
   }
 
-  #generateSource(name: string): void {
-    if (this.#sources.has(name)) return;
+  #startChild(record: NodeRecord, binary: string | null): NodeChild {
+    const logFile = this.#folder.logFile(record.identity);
+    const events: ChildEvents = {
+      onMessage: (message) => this.#handleMessage(record, message),
+      onExit: (how) => this.#handleExit(record, how),
+    };
+    if (binary !== null) return spawnBinary(binary, logFile, events);
+    const host = this.#options.hostOf(record.identity) ?? new Host({ ...this.#options, logFile });
+    return host.add(events);
+  }
+
+  #sourceOf(name: string): RoleSource {
     const { program } = this.topology;
     const role = defined(roleNamed(program, name), 'the plan has this role');
-    this.#sources.set(name, roleSource(program, role, this.#options.limits.exec));
+    const source = this.#sources.get(name) ?? roleSource(program, role, this.#options.limits.exec);
+    this.#sources.set(name, source);
+    return source;
   }
 
   #sendStart(record: NodeRecord, child: NodeChild, source: RoleSource | undefined): void {
@@ -350,7 +353,9 @@ export class Supervisor {
       folder: this.#folder.dataFolder(identity),
       expectsData: record.hasData,
     };
-    child.send({ kind: 'start', settings, statusMs });
+    const { group } = this.#options;
+    const label = group === undefined ? identity.name : `${group.name}/${identity.name}`;
+    child.send({ kind: 'start', settings, label, statusMs });
   }
 
   /** Reuses the previous address, if any, so that peers and clients can reconnect. */
@@ -365,9 +370,6 @@ export class Supervisor {
     switch (message.kind) {
       case 'listening':
         this.#handleListening(record, message);
-        break;
-      case 'source':
-        this.#sources.set(record.identity.role, message.source);
         break;
       case 'status':
         this.#handleStatus(record, message.status);

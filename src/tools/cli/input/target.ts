@@ -25,6 +25,7 @@ import { checkLinked, loadProgram, withBuckets } from '../../../language/syntax/
 import { findDifferentPart } from '../../../language/syntax/round-trip.ts';
 import { describeService } from '../../../service/client/describe.ts';
 import { type Release, type Target, withSpread } from '../../../service/manage/release.ts';
+import { colocate } from '../../../service/runtime/supervisor/colocation.ts';
 import { clausePlaces } from '../../api/clause-places.ts';
 import { importsBeside } from '../../api/import-files.ts';
 import type { Texts } from '../../api/load.ts';
@@ -92,6 +93,7 @@ export async function targetOf(
       Object.entries(design).map(([name, each]) => [name, { ...each, keys: null }]),
     ),
     keys,
+    isColocated: document === undefined,
     ...(isSplit && { split: { base: base.program, plan: running.program } }),
     batchersOf: (parameter) =>
       Math.ceil((parameterValues(running.program).get(parameter) ?? 0) / groups),
@@ -121,6 +123,7 @@ function compileDirectory(f: number): Release {
     parameters: { f, beatMs: 150, reportMs: 400 },
     design: {},
     keys: null,
+    isColocated: true,
     batchersOf: () => 0,
   };
   const release = compileGroup(
@@ -150,6 +153,8 @@ function bucketRanges(written: Program): readonly (BucketRange & { readonly name
 interface GroupOptions extends Omit<Release['source'], 'text'> {
   readonly design: Design;
   readonly keys: Keys | null;
+  /** False for a plan, whose prediction gives each node a core. */
+  readonly isColocated: boolean;
   /** Returns one group's share of the plan's batchers, given the name of their parameter. */
   readonly batchersOf: (parameter: string) => number;
   readonly isDirectory?: true;
@@ -200,6 +205,7 @@ function compileGroup(source: Source, options: GroupOptions): Release | string {
     identityParameter: defined(identity, 'the template declares it'),
     places: clausePlaces({ running: expanded, original: expanded }),
     processes: machinesOf(program),
+    ...(options.isColocated && { colocation: colocate(program) }),
     log: `${expanded.services.length > 0 ? 'batched ' : ''}${at(replicated, 0).log}`,
     tolerates: Math.min(...(program.display?.tolerated ?? []).map(([, f]) => f)),
     keys,

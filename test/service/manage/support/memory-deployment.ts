@@ -25,10 +25,10 @@ import { Controller } from '../../../../src/service/manage/controller.ts';
 import { type GroupRecord, Platform } from '../../../../src/service/manage/platform.ts';
 import { programOf, type Release, type Target } from '../../../../src/service/manage/release.ts';
 import { defaultRuntimeLimits } from '../../../../src/service/runtime/limits.ts';
-import type { NodeHost } from '../../../../src/service/runtime/node/host.ts';
+import type { NodeRunner } from '../../../../src/service/runtime/node/runner.ts';
 import type { Address, Clock, Stream, StreamEvents } from '../../../../src/service/wire/stream.ts';
-import { openHost } from '../../runtime/support/hosts.ts';
 import { memoryDisk } from '../../runtime/support/memory-disk.ts';
+import { openRunner } from '../../runtime/support/runners.ts';
 
 /** Once it is killed, none of its callbacks runs. */
 interface Process extends Network {
@@ -40,7 +40,7 @@ interface Process extends Network {
 export interface MemoryNode {
   readonly group: number;
   readonly name: string;
-  running: { readonly process: Process; readonly host: NodeHost } | null;
+  running: { readonly process: Process; readonly runner: NodeRunner } | null;
   readonly start: () => void;
 }
 
@@ -209,9 +209,9 @@ export class MemoryDeployment extends Platform {
         const process = this.#newProcess();
         node.running = {
           process,
-          host: openHost({ ...process, ...settings, durability: 'none', onFailed }),
+          runner: openRunner({ ...process, ...settings, durability: 'none', onFailed }),
         };
-        node.running.host.setPeers(addresses);
+        node.running.runner.setPeers(addresses);
       };
       const node: MemoryNode = { group, name: identity.name, running: null, start };
       this.nodes.push(node);
@@ -280,7 +280,7 @@ export class MemoryDeployment extends Platform {
         close,
       };
     };
-    const accepted = server?.host.accept(streamTo(from, events.onBytes), null);
+    const accepted = server?.runner.accept(streamTo(from, events.onBytes), null);
     const stream = streamTo(server?.process ?? from, (bytes) => accepted?.onBytes(bytes));
     for (const each of [from, server?.process]) each?.streams.push(stream);
     if (server === null) close();

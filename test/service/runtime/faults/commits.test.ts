@@ -18,7 +18,7 @@ import { pause } from './fault-cluster.ts';
 
 const seed = 31;
 const clients = 12;
-const nodeEntry = compiledPath('src/service/runtime/node-process.ts');
+const nodeEntry = compiledPath('src/service/runtime/host-process.ts');
 let current: CommitCluster | null = null;
 
 afterEach(() => {

@@ -5,7 +5,7 @@ import { integration, soak } from '../../../support/tiers.ts';
 import { damageCampaign } from './damage-campaign.ts';
 
 const seed = 53;
-const entry = compiledPath('src/service/runtime/node-process.ts');
+const entry = compiledPath('src/service/runtime/host-process.ts');
 
 for (const [engines, tier, faults] of [
   ['node', soak, 60],

@@ -9,7 +9,7 @@ import { runningOn } from '../../dfir/support/binaries.ts';
 import { FaultCluster } from './fault-cluster.ts';
 
 const seed = 30;
-const entry = compiledPath('src/service/runtime/node-process.ts');
+const entry = compiledPath('src/service/runtime/host-process.ts');
 const keys = { put: [2], remove: [2], get: [2], cell: [0] };
 
 describe.each([

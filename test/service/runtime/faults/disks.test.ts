@@ -29,7 +29,7 @@ const engineTiers = [
   ['node', soak],
   ['dfir', integration],
 ] as const;
-const nodeEntry = compiledPath('src/service/runtime/node-process.ts');
+const nodeEntry = compiledPath('src/service/runtime/host-process.ts');
 let disk: FaultyDisk;
 let current: FaultCluster | null = null;
 

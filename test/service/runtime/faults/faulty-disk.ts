@@ -83,5 +83,5 @@ for (const call of ['write', 'fdatasync']) {
   fs[call] = faulty;
 }
 syncBuiltinESMExports();
-await import('${compiledPath('src/service/runtime/node-process.ts')}');
+await import('${compiledPath('src/service/runtime/host-process.ts')}');
 `;

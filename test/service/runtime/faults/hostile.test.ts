@@ -41,7 +41,7 @@ const engineTiers = [
   ['node', soak],
   ['dfir', integration],
 ] as const;
-const nodeEntry = compiledPath('src/service/runtime/node-process.ts');
+const nodeEntry = compiledPath('src/service/runtime/host-process.ts');
 let current: FaultCluster | null = null;
 
 afterEach(() => {

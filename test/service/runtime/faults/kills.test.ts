@@ -13,7 +13,7 @@ import { type PaxosForm, paxosAs } from '../support/paxos.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
 
 const seed = 20;
-const nodeEntry = compiledPath('src/service/runtime/node-process.ts');
+const nodeEntry = compiledPath('src/service/runtime/host-process.ts');
 let current: FaultCluster | null = null;
 
 afterEach(() => {

@@ -96,7 +96,7 @@ const disk: readonly Mutant[] = [
   },
   {
     name: 'a lost log is treated as a first start',
-    file: 'src/service/runtime/node/host.ts',
+    file: 'src/service/runtime/node/runner.ts',
     edits: edit('if (isDurable && !hasLog && (', 'if (!isDurable && hasLog && ('),
     test: 'or one without its log, is refused at once',
     testFile: unit('membership'),
@@ -362,7 +362,7 @@ const members: readonly Mutant[] = [
   },
   {
     name: 'processes outlive their supervisor',
-    file: 'src/service/runtime/node-process.ts',
+    file: 'src/service/runtime/host-process.ts',
     edits: edit("process.on('disconnect', () => process.exit(0));", ''),
     test: 'all processes exit when the supervisor dies',
     testFile: unit('processes'),

@@ -22,7 +22,7 @@ const livenessMs = 90_000;
 async function started(log: string): Promise<FaultCluster> {
   const cluster = new FaultCluster({
     program: shipped(log),
-    entry: compiledPath('src/service/runtime/node-process.ts'),
+    entry: compiledPath('src/service/runtime/host-process.ts'),
     seed,
     clients: 4,
     network: true,

@@ -12,7 +12,7 @@ import { FaultCluster, pause } from './fault-cluster.ts';
 import { CLIENTS } from './fault-network.ts';
 
 const seed = 30;
-const nodeEntry = compiledPath('src/service/runtime/node-process.ts');
+const nodeEntry = compiledPath('src/service/runtime/host-process.ts');
 let current: FaultCluster | null = null;
 
 afterEach(() => {

@@ -12,7 +12,7 @@ export async function expectCatchUpAndRestart(
   keys: number,
   options: Partial<DeploymentOptions>,
 ): Promise<void> {
-  const entry = compiledPath('src/service/runtime/node-process.ts');
+  const entry = compiledPath('src/service/runtime/host-process.ts');
   // A busy machine starts processes slowly.
   const patience = { startMs: 300_000, leaseMs: 600_000 };
   const cluster = new StoreCluster(program, { entry, ...patience, ...options });

@@ -55,7 +55,7 @@ async function visit(cluster: TestCluster, first: number): Promise<void> {
 /** `log` names the shipped store. */
 export async function expectClientsForgotten(log: string): Promise<void> {
   const program = shipped(log);
-  const cluster = new TestCluster(program, compiledPath('src/service/runtime/node-process.ts'), {
+  const cluster = new TestCluster(program, compiledPath('src/service/runtime/host-process.ts'), {
     clients: firstClient + clients,
     // TLS handshakes would take most of the time.
     isSecure: false,

@@ -21,11 +21,11 @@ import {
   defaultRuntimeLimits,
   type RuntimeLimits,
 } from '../../../../src/service/runtime/limits.ts';
-import type { HostOptions, NodeHost } from '../../../../src/service/runtime/node/host.ts';
+import type { NodeRunner, RunnerOptions } from '../../../../src/service/runtime/node/runner.ts';
 import type { Address, Dial, Stream, StreamEvents } from '../../../../src/service/wire/stream.ts';
-import { openHost } from './hosts.ts';
 import { type MemoryDisk, memoryDisk } from './memory-disk.ts';
 import { MemoryNetwork, TestClock } from './memory-network.ts';
+import { openRunner } from './runners.ts';
 
 export interface MemoryClusterOptions {
   readonly clients: number;
@@ -45,14 +45,14 @@ export class MemoryProcess {
   /** The connections that it has opened. */
   readonly dialed: Stream[] = [];
   readonly disk: MemoryDisk;
-  readonly node: NodeHost;
+  readonly node: NodeRunner;
   /** Why the node has stopped for good, or null. */
   failure: string | null = null;
   isStopped = false;
   messageMs: number;
   #busyUntil = 0;
 
-  constructor(messageMs: number, disk: MemoryDisk, make: (process: MemoryProcess) => NodeHost) {
+  constructor(messageMs: number, disk: MemoryDisk, make: (process: MemoryProcess) => NodeRunner) {
     this.messageMs = messageMs;
     this.disk = disk;
     this.node = make(this);
@@ -140,12 +140,12 @@ export class MemoryCluster {
   restart(
     name: string,
     disk: MemoryDisk = this.process(name).disk,
-    options: Partial<HostOptions> = {},
+    options: Partial<RunnerOptions> = {},
   ): void {
     const before = this.process(name);
     const index = this.processes.indexOf(before);
     before.kill();
-    const make = (process: MemoryProcess): NodeHost =>
+    const make = (process: MemoryProcess): NodeRunner =>
       this.#nodeOf(at(this.topology.nodes, index), process, options);
     this.processes[index] = new MemoryProcess(before.messageMs, disk, make);
     this.process(name).node.setPeers(this.#addresses);
@@ -194,10 +194,10 @@ export class MemoryCluster {
   #nodeOf(
     identity: TopologyNode,
     process: MemoryProcess,
-    options: Partial<HostOptions> = {},
-  ): NodeHost {
+    options: Partial<RunnerOptions> = {},
+  ): NodeRunner {
     const shared = this.#shared(identity.index);
-    return openHost({
+    return openRunner({
       ...shared,
       ...options,
       identity,

@@ -12,8 +12,8 @@ import { type Counters, newCounters } from '../../../../src/service/runtime/stat
 import { InboundConnections } from '../../../../src/service/runtime/transport/inbound.ts';
 import { Link, type LinkOptions } from '../../../../src/service/runtime/transport/link.ts';
 import { type ChannelCodec, programCodecs } from '../../../../src/service/wire/program-codecs.ts';
-import { openMembership, silentLogger } from './hosts.ts';
 import type { MemoryNetwork, TestClock } from './memory-network.ts';
+import { openMembership, silentLogger } from './runners.ts';
 import { programOf } from './values.ts';
 
 /**

@@ -107,7 +107,7 @@ function printChange(out: Stream, { before, after, found, target, notes }: Chang
     catalog: after,
   });
   const sentence = `${counted(count('+'), 'group')} to start, ${count('-')} to stop, ${moving} of ${bucketCount} buckets to move.`;
-  const head = ['  group', 'log', 'f', 'processes', 'version', 'buckets', ''];
+  const head = ['  group', 'log', 'f', 'nodes', 'version', 'buckets', ''];
   const zones = target.release.spread?.zones ?? null;
   const other = found.find((group) => group.zones !== zones);
   const placement = other ? [`from ${placementText(other.zones)} to ${placementText(zones)}`] : [];

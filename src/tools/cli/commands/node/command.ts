@@ -1,6 +1,5 @@
 /** `optimize node PLAN`: runs one process of a deployment, with no supervisor. */
 
-import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createSecureContext } from 'node:tls';
@@ -21,10 +20,11 @@ import { type Lineage, programRecord } from '../../../../service/runtime/volume.
 import {
   type Credentials,
   fileNameOf,
-  identitiesOf,
   nodeIdentity,
+  ownIdentities,
   readCredentials,
 } from '../../../../service/wire/identity.ts';
+import { LocalNetwork } from '../../../../service/wire/local-network.ts';
 import { type Peers, parseAddress, parsePeers } from '../../../../service/wire/peers.ts';
 import { planHash } from '../../../../service/wire/plan-hash.ts';
 import { systemClock } from '../../../../service/wire/sockets.ts';
@@ -79,20 +79,21 @@ export async function nodeCommand(
   const served = await serveNode(settings, {
     clock: systemClock,
     logger,
+    network: new LocalNetwork(),
     defer: setImmediate,
     onChange: () => undefined,
     onFailed: fail,
   });
   if (served.kind === 'err') return fail(served.error);
-  const { host, isUnwitnessed } = served.value;
-  if (isUnwitnessed && host.status().starts === 1) {
+  const { runner, isUnwitnessed } = served.value;
+  if (isUnwitnessed && runner.status().starts === 1) {
     const advice =
       'no durable peer would notice if it replaced a lost one (docs/reference/runtime.md)';
     logger.warn({ folder: settings.folder }, `starting with an empty folder; ${advice}`);
   }
-  host.setPeers(Array.from(peers.values(), ({ address }) => address));
+  runner.setPeers(Array.from(peers.values(), ({ address }) => address));
   await stop.requested;
-  await new Promise<void>((resolve) => host.stop(resolve));
+  await served.value.stop();
   logger.info({}, 'stopped');
   // Give the sockets time to send the last replies.
   await new Promise((resolve) => setTimeout(resolve, 20));
@@ -174,9 +175,9 @@ function readNodeCredentials(folder: string, name: string): Result<Credentials, 
   try {
     const credentials = readCredentials(exists(own) ? own : folder, Date.now());
     createSecureContext(credentials);
-    const { subjectAltName } = new X509Certificate(credentials.cert);
-    if (!identitiesOf(subjectAltName).includes(nodeIdentity(name))) {
-      return err(`the certificate is for ${subjectAltName}, not for ${name}`);
+    const identities = ownIdentities(credentials);
+    if (!identities.includes(nodeIdentity(name))) {
+      return err(`the certificate is for ${identities.join(', ')}, not for ${name}`);
     }
     return ok(credentials);
   } catch (thrown) {

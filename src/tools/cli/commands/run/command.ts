@@ -9,6 +9,7 @@ import type { Diagnostic } from '../../../../base/diagnostic.ts';
 import type { Program } from '../../../../language/ir/program.ts';
 import { machinesOf } from '../../../../language/ir/size.ts';
 import type { HistoryVerdict } from '../../../../service/measure/load-protocol.ts';
+import { colocate, HostPool } from '../../../../service/runtime/supervisor/colocation.ts';
 import type {
   DeploymentEvent,
   DeploymentOptions,
@@ -76,12 +77,14 @@ export async function runCommand(
       flags.json,
     );
   }
-  if (typeof first === 'string' && !flags.fixed && original.written.roles.some(({ log }) => log)) {
+  const isReplicated = original.written.roles.some(({ log }) => log);
+  if (typeof first === 'string' && !flags.fixed && isReplicated) {
     terminal.err.write(
       `note: \`optimize apply\` cannot change this deployment, because ${first}\n`,
     );
   }
   const isAlone = !existsSync(folder) && startHttp === null;
+  const colocation = isReplicated && read.value.document === undefined ? colocate(program) : [];
   const events: DeploymentEvent[] = [];
   let supervisor: Running;
   try {
@@ -91,6 +94,7 @@ export async function runCommand(
       origin: read.value,
       places: clausePlaces(read.value.texts),
       binaryOf: binaryOf.value,
+      hostOf: new HostPool({ ...deployment, folder }).place(colocation),
       onEvent: (event) => {
         events.push(event);
         terminal.err.write(`${[event.node, event.kind].join(' ').trim()}: ${event.text}\n`);
@@ -128,13 +132,13 @@ function whyRunFixed(flags: RunFlags, folder: string): string | null {
   return flags.folder === undefined && !flags.autoscale ? 'it has no --folder' : null;
 }
 
-/** Checks that there are enough consecutive ports above `--port`, one per process. */
+/** Checks that there are enough consecutive ports above `--port`, one per node. */
 function checkPorts(program: Program, portBase: number | null): Diagnostic | null {
   if (portBase === null) return null;
-  const processes = machinesOf(program);
-  const portMax = 65_536 - processes;
+  const nodes = machinesOf(program);
+  const portMax = 65_536 - nodes;
   if (portBase <= portMax) return null;
-  const expected = `at most ${portMax}, because each of the ${counted(processes, 'process', 'processes')} needs its own port`;
+  const expected = `at most ${portMax}, because each of the ${counted(nodes, 'node')} needs its own port`;
   return commandMessages.report('CF0005', undefined, {
     flag: '--port',
     text: `${portBase}`,

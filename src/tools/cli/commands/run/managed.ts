@@ -127,8 +127,7 @@ export class ManagedRun implements Running {
     const deadline = admin.now() + 2 * startMs;
     while (!controller.hasStartedGroups || admin.directory.listing?.owners.includes(NOBODY)) {
       if (this.#isStopping) return;
-      if (admin.now() > deadline)
-        throw new Error(`timed out; see the logs in ${join(folder, 'groups')}`);
+      if (admin.now() > deadline) throw new Error(`timed out; see the logs in ${folder}`);
       await admin.pause(50);
     }
     this.#platform.isServing = true;

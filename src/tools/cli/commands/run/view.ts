@@ -64,11 +64,11 @@ export class RunView {
     return parts.join('   ');
   }
 
-  /** Formats one row per process, for a terminal. */
+  /** Formats one row per node, for a terminal. The first node of a process shows its CPU time. */
   rows(): readonly string[] {
     const { before, now, seconds } = this.#nextInterval();
     const header = ['node', 'pid', 'address', 'state', 'in', 'out', 'waiting', 'queued', 'cpu'];
-    const rows = this.#supervisor.nodes.map((node, at) => {
+    const rows = this.#supervisor.nodes.map((node, at, all) => {
       const perSecond = (key: 'received' | 'sent' | 'cpuUs'): number =>
         growth(before[key][at], now[key][at]) / seconds;
       // One percent of a core is 10,000 µs of CPU time per second.
@@ -80,7 +80,7 @@ export class RunView {
         rate(perSecond('sent')),
         `${node.status?.inbox ?? 0}`,
         bytes(node.status?.queued ?? 0),
-        `${cpuPercent.toFixed(0)} %`,
+        all.find(({ pid }) => pid === node.pid) === node ? `${cpuPercent.toFixed(0)} %` : '',
       ];
     });
     const textColumns = ['node', 'address', 'state'];
@@ -111,13 +111,14 @@ export class RunView {
   }
 }
 
-/** Lists the processes after all of them have started. */
+/** Lists the nodes after all of them have started. */
 export function startedLines(supervisor: Running, folder: string): readonly string[] {
   const { nodes } = supervisor;
   const rows = nodes.map((node) => identityCells(node));
-  const processes = counted(nodes.length, 'process', 'processes');
+  const { size } = new Set(nodes.flatMap(({ pid }) => pid ?? []));
+  const shared = size < nodes.length ? ` for ${nodes.length} nodes` : '';
   return [
-    `${processes}, logs and data in ${folder}`,
+    `${counted(size, 'process', 'processes')}${shared}, logs and data in ${folder}`,
     ...table([['node', 'pid', 'address'], ...rows], ['left', 'right', 'left']),
   ];
 }

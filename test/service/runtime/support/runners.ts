@@ -1,6 +1,6 @@
 /** Stand-ins for what surrounds a node in tests that run it without a process. */
 import type { Logger } from '../../../../src/service/runtime/logger.ts';
-import { type HostOptions, NodeHost } from '../../../../src/service/runtime/node/host.ts';
+import { NodeRunner, type RunnerOptions } from '../../../../src/service/runtime/node/runner.ts';
 import type { InboundOptions } from '../../../../src/service/runtime/transport/inbound.ts';
 
 const ignore = (): void => undefined;
@@ -26,7 +26,7 @@ export function openMembership(life: number): InboundOptions['membership'] {
 
 type Optional = 'plan' | 'batching' | 'expectsData' | 'logger' | 'timings' | 'onChange';
 
-const defaults: Pick<HostOptions, Optional> = {
+const defaults: Pick<RunnerOptions, Optional> = {
   plan: 'plan',
   batching: 'tick',
   expectsData: false,
@@ -36,8 +36,10 @@ const defaults: Pick<HostOptions, Optional> = {
 };
 
 /** Throws the message if the folder is refused. */
-export function openHost(options: Omit<HostOptions, Optional> & Partial<HostOptions>): NodeHost {
-  const opened = NodeHost.open({ ...defaults, ...options });
+export function openRunner(
+  options: Omit<RunnerOptions, Optional> & Partial<RunnerOptions>,
+): NodeRunner {
+  const opened = NodeRunner.open({ ...defaults, ...options });
   if (opened.kind === 'err') throw new Error(opened.error);
   return opened.value;
 }

@@ -1,6 +1,6 @@
 /**
  * Runs the successive lives of one node inside one process. When the node's member begins a
- * new incarnation, the host discards the node and recovers another from the folder. That takes only
+ * new incarnation, the runner discards the node and recovers another from the folder. That takes only
  * the time to read the log. An orchestrator would delay the restart of a process by up to minutes.
  */
 
@@ -30,7 +30,7 @@ import {
 import { type EndReason, Node, type NodeOptions } from './node.ts';
 
 /** The reasons for which a node stays down: a restart would fail again, or do harm. */
-export type HostFailure =
+export type RunnerFailure =
   /** The program failed and `onFault` is `stop`, or it fails without any input. */
   | 'program'
   /** The same, for the limit on ticks without input. The program may well be correct. */
@@ -40,7 +40,7 @@ export type HostFailure =
   /** The folder is damaged, lost, outdated, or that of another node. */
   | 'log';
 
-export interface HostOptions
+export interface RunnerOptions
   extends Omit<
     NodeOptions,
     | 'log'
@@ -57,7 +57,7 @@ export interface HostOptions
   readonly expectsData: boolean;
   /** Treats the folder as a copy, because a snapshot of a volume leaves no trace. */
   readonly waitsForPeers?: boolean;
-  readonly onFailed: (kind: HostFailure, message: string) => void;
+  readonly onFailed: (kind: RunnerFailure, message: string) => void;
 }
 
 /** The delay before a restart after a fault doubles between these bounds, in milliseconds. */
@@ -69,8 +69,8 @@ const lostDiskRemedy =
 const copyWarning =
   'the folder may be a copy, so every peer must find it up to date (docs/reference/runtime.md#a-damaged-folder)';
 
-export class NodeHost {
-  readonly #options: HostOptions;
+export class NodeRunner {
+  readonly #options: RunnerOptions;
   readonly #marks: Marks;
   readonly #counters = newCounters();
   readonly #rejected: Fact[] = [];
@@ -85,17 +85,17 @@ export class NodeHost {
   readonly truncated: string | null;
 
   /** Recovers the node from its folder. An error is a message for the user. */
-  static open(options: HostOptions): Result<NodeHost, string> {
+  static open(options: RunnerOptions): Result<NodeRunner, string> {
     return orSystemError(options.disk, () => {
       const record = checkedVolume(options);
       if (record.kind === 'err') return record;
       const marks = new Marks(options.disk, options.topology.nodes.length);
       const life = beginLife(options, record.value, marks);
-      return life.kind === 'err' ? life : ok(new NodeHost(options, marks, life.value));
+      return life.kind === 'err' ? life : ok(new NodeRunner(options, marks, life.value));
     });
   }
 
-  private constructor(options: HostOptions, marks: Marks, { record, log }: Life) {
+  private constructor(options: RunnerOptions, marks: Marks, { record, log }: Life) {
     this.#options = options;
     this.#marks = marks;
     this.#record = record;
@@ -118,7 +118,10 @@ export class NodeHost {
   /** Stops gracefully; see `Node.stop`. */
   stop(onStopped: () => void): void {
     this.#isOver = true;
-    this.#node.stop(onStopped);
+    this.#node.stop(() => {
+      this.#marks.close();
+      onStopped();
+    });
   }
 
   #newNode(opened: OpenLog | null): Node {
@@ -151,13 +154,16 @@ export class NodeHost {
 
   #handleEnd(reason: EndReason, message: string, log: DurableLog | null): void {
     const { clock, logger, disk, onFailed } = this.#options;
+    const isFinal = reason !== 'sibling' && reason !== 'recoverable';
+    // The process may go on with its other nodes.
+    if (isFinal) log?.close();
     if (reason === 'outdated') {
       // Otherwise an old copy would be accepted once it had been started often enough.
       if (log !== null) this.#update({ retired: message });
       onFailed('log', `${disk.name}: ${message}; ${lostDiskRemedy}`);
       return;
     }
-    if (reason !== 'sibling' && reason !== 'recoverable') {
+    if (isFinal) {
       onFailed(reason, message);
       return;
     }
@@ -195,7 +201,7 @@ interface Life {
 }
 
 /** Reads the folder's record, or makes one, and checks that this node may use the folder. */
-function checkedVolume(options: HostOptions): Result<VolumeRecord, string> {
+function checkedVolume(options: RunnerOptions): Result<VolumeRecord, string> {
   const { disk, identity, plan, code, expectsData } = options;
   const read = readVolume(disk);
   if (read.kind === 'err') return read;
@@ -223,7 +229,11 @@ function checkedVolume(options: HostOptions): Result<VolumeRecord, string> {
 }
 
 /** Recovers the log, and makes the numbers of the next life durable before anyone can see them. */
-function beginLife(options: HostOptions, before: VolumeRecord, marks: Marks): Result<Life, string> {
+function beginLife(
+  options: RunnerOptions,
+  before: VolumeRecord,
+  marks: Marks,
+): Result<Life, string> {
   const { disk, identity } = options;
   const opened = openLog(options, before, marks);
   if (opened.kind === 'err') return opened;
@@ -247,7 +257,7 @@ function beginLife(options: HostOptions, before: VolumeRecord, marks: Marks): Re
 }
 
 function openLog(
-  options: HostOptions,
+  options: RunnerOptions,
   record: VolumeRecord,
   marks: Marks,
 ): Result<OpenLog | null, string> {

@@ -1,0 +1,170 @@
+/**
+ * The entry point of a host under `optimize run`: one process that serves any nodes of any groups
+ * (ADR 67). It gets them from the supervisor, reports to it, and exits when it disconnects.
+ */
+
+import { fileURLToPath } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
+import { invariant } from '../../base/assert.ts';
+import { LocalNetwork } from '../wire/local-network.ts';
+import { systemClock, wallClockMs } from '../wire/sockets.ts';
+import {
+  CHILD_FLAG,
+  type FromHost,
+  type FromNode,
+  type NodeOrder,
+  type StartNode,
+  type ToHost,
+} from './control.ts';
+import { type Logger, newLogger } from './logger.ts';
+import { cpuUs } from './metrics.ts';
+import { type NodeFailure, type ServedNode, serveNode, v8Flags } from './serve-node.ts';
+import { Throttle } from './throttle.ts';
+
+/** The path of this module. */
+export const HOST_ENTRY: string = fileURLToPath(import.meta.url);
+
+/** The time that the sockets of a stopped node get to send its last replies. */
+const lingerMs = 20;
+
+/** By the number that the supervisor has given them. */
+const nodes = new Map<number, HostedNode>();
+const network = new LocalNetwork();
+const throttle = new Throttle(systemClock, () => cpuUs() / 1000);
+const neverNotified = new Int32Array(new SharedArrayBuffer(4));
+
+/** The pause blocks the event loop, so that input piles up as it would at a busy process. */
+function runThrottled(call: () => void): void {
+  call();
+  const pauseMs = throttle.charge();
+  if (pauseMs > 0) Atomics.wait(neverNotified, 0, 0, pauseMs);
+}
+
+/** Resolves once the message has left, or cannot leave. */
+function sendToSupervisor(message: FromHost): Promise<unknown> {
+  return new Promise((resolve) => process.send?.(message, resolve));
+}
+
+/** A node that fails or stops leaves the host, and the other nodes go on. */
+class HostedNode {
+  readonly #id: number;
+  readonly #logger: Logger;
+  readonly #started: Promise<void>;
+  #served: ServedNode | null = null;
+  #stopped: Promise<void> | null = null;
+
+  constructor(id: number, message: StartNode) {
+    this.#id = id;
+    this.#logger = newLogger(message.label, systemClock);
+    this.#started = this.#start(message);
+  }
+
+  handle(message: NodeOrder): void {
+    switch (message.kind) {
+      case 'peers':
+        this.#served?.runner.setPeers(message.addresses);
+        break;
+      case 'report':
+        this.report();
+        break;
+      case 'metrics':
+        void this.#served?.registry
+          .getMetricsAsJSON()
+          .then((metrics) => this.#send({ kind: 'metrics', metrics }));
+        break;
+      case 'throttle':
+        throttle.set(message.setting);
+        break;
+      case 'stop':
+        void this.#leave();
+        break;
+    }
+  }
+
+  report(): void {
+    if (this.#served === null) return;
+    const usage = { cpuUs: cpuUs(), residentBytes: process.memoryUsage.rss(), atMs: wallClockMs() };
+    void this.#send({ kind: 'status', status: { ...this.#served.runner.status(), ...usage } });
+  }
+
+  reportFailure(failure: NodeFailure): Promise<unknown> {
+    this.#logger.error({ kind: failure.kind }, failure.message);
+    return this.#send({ kind: 'failed', failure });
+  }
+
+  /** Resolves once the node has finished its pending work, and has released its folder and ports. */
+  stop(): Promise<void> {
+    this.#stopped ??= this.#started.then(async () => {
+      await this.#served?.stop();
+      this.report();
+      await new Promise((resolve) => setTimeout(resolve, lingerMs));
+    });
+    return this.#stopped;
+  }
+
+  async #start({ settings }: StartNode): Promise<void> {
+    const fail = (failure: NodeFailure): void =>
+      void this.reportFailure(failure).then(() => this.#leave());
+    const served = await serveNode(settings, {
+      clock: throttle.clock,
+      logger: this.#logger,
+      network,
+      defer: (call) => setImmediate(runThrottled, call),
+      onChange: () => this.report(),
+      onFailed: fail,
+    });
+    if (served.kind === 'err') return fail(served.error);
+    this.#served = served.value;
+    const { address, metricsAddress, runner } = served.value;
+    this.report();
+    void this.#send({ kind: 'listening', address, metricsAddress, cut: runner.truncated });
+  }
+
+  async #leave(): Promise<void> {
+    await this.stop();
+    if (nodes.delete(this.#id)) await sendToSupervisor({ node: this.#id, message: null });
+  }
+
+  #send(message: FromNode): Promise<unknown> {
+    return sendToSupervisor({ node: this.#id, message });
+  }
+}
+
+function handleControlMessage({ node, message }: ToHost): void {
+  if (message.kind === 'start') nodes.set(node, new HostedNode(node, message));
+  else nodes.get(node)?.handle(message);
+}
+
+/** One timer serves all nodes, because waking up is most of what an idle host costs. */
+function startReports({ message }: ToHost): void {
+  invariant(message.kind === 'start', 'the first message starts a node');
+  setInterval(() => {
+    for (const node of nodes.values()) node.report();
+  }, message.statusMs).unref();
+}
+
+/** Calls `action` for all nodes, and then ends the process. */
+async function exitAfter(action: (node: HostedNode) => Promise<unknown>, status: number) {
+  await Promise.all(Array.from(nodes.values(), action));
+  process.exit(status);
+}
+
+/** Nothing tells which node has thrown, so the host fails as a whole. */
+function reportBug(thrown: unknown): void {
+  const message = thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown);
+  void exitAfter((node) => node.reportFailure({ kind: 'bug', message }), 1);
+}
+
+if (process.argv[2] === CHILD_FLAG && process.send !== undefined) {
+  setFlagsFromString(v8Flags);
+  // Each node unlocks its folder when the process exits.
+  process.setMaxListeners(0);
+  process.once('message', startReports);
+  process.on('message', handleControlMessage);
+  process.on('disconnect', () => process.exit(0));
+  process.on('SIGTERM', () => void exitAfter((node) => node.stop(), 0));
+  // Ctrl-C reaches the whole process group. Only the supervisor acts on it.
+  process.on('SIGINT', () => undefined);
+  process.on('uncaughtException', reportBug);
+  process.on('unhandledRejection', reportBug);
+}

@@ -1,0 +1,36 @@
+/**
+ * Generates the code of a program's roles in a process of its own. That takes a few seconds, for which
+ * neither a gateway nor a host that serves other groups may stand still.
+ */
+
+import { fork } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import type { RoleSource } from '../../../engine/exec/codegen/compile-kernel.ts';
+import { roleSource } from '../../../engine/exec/compile.ts';
+import type { ExecLimits } from '../../../engine/exec/node-code.ts';
+import type { Program } from '../../../language/ir/program.ts';
+
+/** The generated code, by role. */
+export type RoleSources = Map<string, RoleSource>;
+
+const GENERATOR_FLAG = '--compart-code-generator';
+
+/** Rejects if the process dies. */
+export function generateApart(program: Program, limits: ExecLimits): Promise<RoleSources> {
+  return new Promise((resolve, reject) => {
+    fork(fileURLToPath(import.meta.url), [GENERATOR_FLAG], { serialization: 'advanced' })
+      .on('message', (sources) => resolve(sources as RoleSources))
+      .on('error', reject)
+      .on('close', (code, signal) => reject(new Error(`no code was generated (${signal ?? code})`)))
+      .send([program, limits]);
+  });
+}
+
+if (process.argv[2] === GENERATOR_FLAG) {
+  // The process ends with this listener, once the answer has left.
+  process.once('message', ([program, limits]: Parameters<typeof generateApart>) => {
+    const roles = program.roles.filter(({ external }) => !external);
+    const sources = new Map(roles.map((role) => [role.name, roleSource(program, role, limits)]));
+    process.send?.(sources, () => undefined);
+  });
+}

@@ -1,0 +1,132 @@
+/**
+ * Connects the nodes of one host without sockets (ADR 67). They speak the same wire protocol as over
+ * a network, so a node cannot tell where its peers run.
+ */
+
+import {
+  type Accept,
+  type Address,
+  type Dial,
+  printAddress,
+  type Stream,
+  type StreamEvents,
+} from './stream.ts';
+
+export class LocalNetwork {
+  /** By printed address. */
+  readonly #listeners = new Map<string, Accept>();
+
+  /** Takes the connections of this host to an address. Returns the function that stops it. */
+  listen(address: Address, accept: Accept): () => void {
+    const key = printAddress(address);
+    this.#listeners.set(key, accept);
+    return () => void this.#listeners.delete(key);
+  }
+
+  /**
+   * Returns a function that connects in memory if this host listens at the address, and with `remote`
+   * otherwise. `identities` are those of the caller's certificate, or null if it has none.
+   */
+  dialer(remote: Dial, identities: readonly string[] | null): Dial {
+    return (address, events, node) => {
+      const accept = this.#listeners.get(printAddress(address));
+      if (accept === undefined) return remote(address, events, node);
+      const connection = new LocalConnection();
+      // A listener may refuse at once, and the caller does not know its stream yet.
+      queueMicrotask(() => {
+        if (connection.isClosed) events.onClosed();
+        else {
+          connection.open(events, accept(connection.server, identities));
+          events.onOpen();
+        }
+      });
+      return connection.client;
+    };
+  }
+}
+
+/** One direction of a connection. */
+interface Pipe {
+  readonly chunks: Buffer[];
+  bytes: number;
+  isPaused: boolean;
+  /** True if the writer has asked to close the connection behind these chunks. */
+  isEnded: boolean;
+  reader: StreamEvents | null;
+}
+
+function newPipe(): Pipe {
+  return { chunks: [], bytes: 0, isPaused: false, isEnded: false, reader: null };
+}
+
+/** Events come in microtasks. As with a socket, none interrupts the code that has caused it. */
+class LocalConnection {
+  readonly #toServer = newPipe();
+  readonly #toClient = newPipe();
+  readonly client = this.#streamOf(this.#toServer, this.#toClient);
+  readonly server = this.#streamOf(this.#toClient, this.#toServer);
+  isClosed = false;
+  #isScheduled = false;
+
+  open(client: StreamEvents, server: StreamEvents): void {
+    this.#toClient.reader = client;
+    this.#toServer.reader = server;
+    this.#schedule();
+  }
+
+  #streamOf(outgoing: Pipe, incoming: Pipe): Stream {
+    return {
+      write: (bytes) => {
+        if (this.isClosed || outgoing.isEnded) return true;
+        outgoing.chunks.push(Buffer.from(bytes));
+        outgoing.bytes += bytes.length;
+        this.#schedule();
+        return true;
+      },
+      queued: () => outgoing.bytes,
+      pause: () => {
+        incoming.isPaused = true;
+      },
+      resume: () => {
+        incoming.isPaused = false;
+        this.#schedule();
+      },
+      end: () => {
+        outgoing.isEnded = true;
+        this.#schedule();
+      },
+      close: () => {
+        this.isClosed = true;
+        this.#schedule();
+      },
+    };
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    queueMicrotask(this.#deliver);
+  }
+
+  readonly #deliver = (): void => {
+    this.#isScheduled = false;
+    this.#drain(this.#toServer);
+    this.#drain(this.#toClient);
+    if (!this.isClosed) return;
+    for (const pipe of [this.#toServer, this.#toClient]) {
+      const { reader } = pipe;
+      Object.assign(pipe, newPipe());
+      reader?.onClosed();
+    }
+  };
+
+  #drain(pipe: Pipe): void {
+    while (pipe.reader !== null && !pipe.isPaused && !this.isClosed) {
+      const chunk = pipe.chunks.shift();
+      if (chunk === undefined) break;
+      pipe.bytes -= chunk.length;
+      pipe.reader.onBytes(chunk);
+    }
+    if (pipe.isEnded && pipe.chunks.length === 0) this.isClosed = true;
+  }
+}
