@@ -26,6 +26,15 @@ const tables: Readonly<Record<string, Section['compute']>> = {
       'Idle MB',
       'Runs',
     ]),
+  hosts: () =>
+    experimentTable('hosts', [
+      'System',
+      'Processes',
+      'Requests/s',
+      'Idle MB',
+      'Idle cores',
+      'Runs',
+    ]),
   peers: () => experimentTable('peers per system', ['System', 'Commands per CPU second']),
   references: () =>
     comparisonTable(
