@@ -74,8 +74,9 @@ export function locate({ name, document }: Section): {
   const text = readFileSync(new URL(`../../${document}`, import.meta.url), 'utf8');
   const pattern = new RegExp(`^(.*<!-- results:${name} -->\n)(.*?)(\n<!-- end -->.*)$`, 's');
   const [, before, content, after] = pattern.exec(text) ?? [];
-  if (before === undefined || content === undefined || after === undefined) {
-    throw new Error(`${document} needs the lines <!-- results:${name} --> and <!-- end -->`);
+  // Without a line between the markers, the match would reach to the end of the next section.
+  if (before === undefined || after === undefined || content?.includes('<!--') !== false) {
+    throw new Error(`${document} needs <!-- results:${name} -->, some line, and <!-- end -->`);
   }
   return { before, content, after };
 }
