@@ -60,6 +60,11 @@ export interface Group {
 /** What one replica may use, in bytes. */
 export type Room = Readonly<Record<'memory' | 'disk', number>>;
 
+export interface GroupRoom extends Room {
+  /** True if new groups with co-located nodes would share their hosts, and so their memory. */
+  readonly sharesHosts?: boolean;
+}
+
 export interface Catalog {
   readonly groups: readonly Group[];
   readonly nextGroup: number;
@@ -71,7 +76,7 @@ export interface Catalog {
   readonly mapping?: FileName | undefined;
   /** The version that the latest mapping converts, or has converted. */
   readonly mappedVersion?: string | undefined;
-  readonly room: Room;
+  readonly room: GroupRoom;
   /** The serial numbers of revoked certificates, and the names of revoked callers of the gateways. */
   readonly revoked: Readonly<Record<'certificates' | 'callers', readonly string[]>>;
   /** Why the controller makes no progress. A `permanent` problem needs another `apply`. */

@@ -155,6 +155,7 @@ export async function planRestoration(
       footprintsOf(rows, bucketsOfRows(to, role.lo, admin.functions)),
       owners,
       before.catalog.room,
+      to,
     );
     return { rows, kept: conversion.kept(rows), notes: conversion.changes };
   });

@@ -7,7 +7,7 @@
 
 import { readdirSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type GroupAddress, groupName } from '../client/catalog.ts';
+import { type GroupAddress, type GroupRoom, groupName } from '../client/catalog.ts';
 import type { Authority } from '../runtime/authority.ts';
 import { makeFolder } from '../runtime/make-folder.ts';
 import { replaceFile } from '../runtime/replace-file.ts';
@@ -51,6 +51,14 @@ export class LocalPlatform extends Platform {
     return (await Promise.all(Array.from(this.supervisors.values(), (each) => each.stop()))).flat();
   }
 
+  override room(): GroupRoom {
+    const room = super.room();
+    const nodes = [...this.supervisors.values()].flatMap((supervisor) => supervisor.nodes);
+    const bytesMax = sharedHeapMax * room.memory;
+    const sharesHosts = nodes.every(({ status }) => (status?.residentBytes ?? 0) < bytesMax);
+    return { ...room, sharesHosts };
+  }
+
   protected diskBytes(): number {
     const { blocks, bsize } = statfsSync(this.#options.folder);
     return blocks * bsize;
@@ -63,7 +71,7 @@ export class LocalPlatform extends Platform {
   }
 
   protected async createRecord(id: number, proposed: GroupRecord): Promise<GroupRecord> {
-    const record = { ...proposed, hasOwnHosts: !this.#hostsHaveRoom() };
+    const record = { ...proposed, hasOwnHosts: !this.room().sharesHosts };
     replaceFile(`${this.#folderOf(id)}.group`, encodeRecord(record));
     return record;
   }
@@ -74,7 +82,8 @@ export class LocalPlatform extends Platform {
   }
 
   protected async destroy(id: number): Promise<void> {
-    await this.supervisors.get(id)?.stop();
+    // A kill would hit the other groups on these hosts too, so they get the time of a hung process.
+    await this.supervisors.get(id)?.stop(this.#options.leaseMs);
     this.supervisors.delete(id);
     this.#generated.delete(id);
     rmSync(this.#folderOf(id), { recursive: true, force: true });
@@ -83,12 +92,6 @@ export class LocalPlatform extends Platform {
 
   protected async writeShared(name: string, text: string): Promise<void> {
     replaceFile(join(this.#options.folder, name), text);
-  }
-
-  #hostsHaveRoom(): boolean {
-    const nodes = [...this.supervisors.values()].flatMap((supervisor) => supervisor.nodes);
-    const bytesMax = sharedHeapMax * this.room().memory;
-    return nodes.every(({ status }) => (status?.residentBytes ?? 0) < bytesMax);
   }
 
   async #launch(id: number, { release, identity, hasOwnHosts }: GroupRecord): Promise<Supervisor> {

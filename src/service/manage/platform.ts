@@ -4,7 +4,12 @@ import { randomInt } from 'node:crypto';
 import { getHeapStatistics } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { bucketCount } from '../../language/ir/buckets.ts';
-import { type Contact, DIRECTORY_SCHEMA, type GroupAddress, type Room } from '../client/catalog.ts';
+import {
+  type Contact,
+  DIRECTORY_SCHEMA,
+  type GroupAddress,
+  type GroupRoom,
+} from '../client/catalog.ts';
 import { interfaceOf, type Release } from './release.ts';
 
 /** The group that holds the directory at the first start. */
@@ -78,7 +83,7 @@ export abstract class Platform {
   }
 
   /** The nodes get the same heap as this process. */
-  room(): Room {
+  room(): GroupRoom {
     return { memory: getHeapStatistics().heap_size_limit, disk: this.diskBytes() };
   }
 

@@ -2,9 +2,9 @@
 
 import { groupBy, sum } from '../../base/collections.ts';
 import { counted } from '../../base/counted.ts';
-import type { Room } from '../client/catalog.ts';
+import type { GroupRoom, Room } from '../client/catalog.ts';
 import type { Row } from './group-operator.ts';
-import { Refusal } from './release.ts';
+import { Refusal, type Release } from './release.ts';
 
 /** What some facts of one bucket need, in bytes. The sessions have no bucket. */
 export interface Footprint extends Room {
@@ -40,12 +40,15 @@ export function footprintsOf(
   });
 }
 
-/** Throws `Refusal` unless each group has room for its part of one role. `owners` is by bucket. */
+/** Throws `Refusal` unless each new group has room for its part of one role. `owners` is by bucket. */
 export function requireRoom(
   footprints: readonly Footprint[],
   owners: readonly number[],
-  room: Room,
+  room: GroupRoom,
+  { colocation }: Pick<Release, 'colocation'>,
 ): void {
+  // The replicas of a class have a heap of their own.
+  const sharesHeap = room.sharesHosts === true && colocation?.includes(null) === false;
   const groups = [...new Set(owners)];
   const byGroup = groupBy(footprints, ({ bucket }) => (bucket === null ? null : owners[bucket]));
   const free: Room = { ...room, memory: Math.max(0, room.memory - reservedHeap) };
@@ -54,10 +57,14 @@ export function requireRoom(
     const needOf = (group: number | null): number =>
       sum((byGroup.get(group) ?? []).map((each) => each[resource]));
     // Every snapshot repeats the sessions of clients, so a share of those rows is enough.
-    const needed = Math.max(...groups.map(needOf)) + needOf(null) / groups.length;
+    const alone = Math.max(...groups.map(needOf)) + needOf(null) / groups.length;
+    const needed = sharesHeap ? sum([...groups, null].map(needOf)) : alone;
     if (needed <= free[resource]) continue;
+    const more = sharesHeap
+      ? 'a plan with several groups, whose nodes share no host'
+      : 'more groups';
     throw new Refusal(
-      `${counted(groups.length, 'group')} cannot hold the data. A replica would need about ${mebibytes(needed)} of ${resource} for it, and has ${mebibytes(free[resource])}. Use more groups, or ${remedies[resource]}`,
+      `${counted(groups.length, 'group')} cannot hold the data. A ${sharesHeap ? 'host' : 'replica'} would need about ${mebibytes(needed)} of ${resource} for it, and has ${mebibytes(free[resource])}. Use ${more}, or ${remedies[resource]}`,
     );
   }
 }

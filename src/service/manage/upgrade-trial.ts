@@ -95,7 +95,7 @@ export async function tryUpgrade(
     const current = listing.catalog.groups.map(({ id }) => id).filter((id) => !upgrades.has(id));
     weighed.push(await weighAll(admin, to, selection(current, stalled)));
     const gathers = [...upgrades.values()].some(({ rehashes }) => rehashes);
-    requireRoomAfter(listing, weighed, request.owners, gathers);
+    requireRoomAfter(listing, weighed, request.owners, gathers, to);
   }
   if (mapping !== null && mapped === undefined)
     notes.push('the mapping is not used, because nothing is left for it to convert');
@@ -110,11 +110,12 @@ function requireRoomAfter(
   weighed: readonly RoleFootprints[],
   wanted: readonly number[],
   gathers: boolean,
+  to: Release,
 ): void {
   const owners = wanted.map((id) => (gathers ? at(wanted, 0) : id));
   for (const role of at(weighed, 0).keys()) {
     const footprints = weighed.flatMap((each) => at(each, role));
-    requireRoom(footprints, owners, catalog.room);
+    requireRoom(footprints, owners, catalog.room, to);
   }
 }
 

@@ -159,13 +159,13 @@ export class Supervisor {
   /**
    * Stops all processes. Resolves to the names of the nodes that had to be killed after `graceMs`.
    */
-  async stop(): Promise<readonly string[]> {
+  async stop(graceMs: number = this.#options.graceMs): Promise<readonly string[]> {
     this.#interrupt();
     for (const cancel of this.#cancels) cancel();
     this.#cancels.clear();
     const killed: string[] = [];
     for (const { child } of this.#records) child?.send({ kind: 'stop' });
-    this.#schedule(this.#options.graceMs, () => {
+    this.#schedule(graceMs, () => {
       for (const { child, identity } of this.#records) {
         if (child === null) continue;
         killed.push(identity.name);
