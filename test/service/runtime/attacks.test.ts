@@ -370,7 +370,7 @@ describe('bad arguments', () => {
     [['--credentials', 'nowhere'], 'optimize credentials relay.ir --out nowhere'],
     [
       ['--credentials', 'credentials/nodes/leader'],
-      'is for URI:urn:compart:node:leader, not for replica',
+      'is for urn:compart:node:leader, not for replica',
     ],
   ] as const)('node %j is rejected before anything starts', async ([flag, value], message) => {
     const flags = { '--name': 'replica', '--peers': 'peers.json', '--folder': 'x', [flag]: value };
