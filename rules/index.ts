@@ -10,8 +10,6 @@ import { decoupleFunctional } from './decouple/functional/rule.ts';
 import { decoupleMonotonic } from './decouple/monotonic/rule.ts';
 import { decoupleMutuallyIndependent } from './decouple/mutually-independent/rule.ts';
 import { decoupleStateMachine } from './decouple/state-machine/rule.ts';
-import { fuseBatchers } from './fuse/batchers/rule.ts';
-import { fuseLogRoles } from './fuse/log-roles/rule.ts';
 import { deadCode } from './normalize/dead-code/rule.ts';
 import { edgeTrigger } from './normalize/edge-trigger/rule.ts';
 import { fuseClauses } from './normalize/fuse-clauses/rule.ts';
@@ -54,13 +52,7 @@ export const rules: readonly Rule[] = [
 ];
 
 /** The rules that choose how replicated roles are expanded, before `rules` apply to the result. */
-export const serviceRules: readonly ServiceRule[] = [
-  batchCommands,
-  readMarkers,
-  partitionGroups,
-  fuseBatchers,
-  fuseLogRoles,
-];
+export const serviceRules: readonly ServiceRule[] = [batchCommands, readMarkers, partitionGroups];
 
 export const passes: readonly PassRule[] = rules.filter((rule) => rule.kind === 'program');
 

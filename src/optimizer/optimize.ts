@@ -31,6 +31,7 @@ import type { Program } from '../language/ir/program.ts';
 import { machinesOf } from '../language/ir/size.ts';
 import { staleStores } from '../language/ir/stale.ts';
 import { planProblems } from '../language/plan/check.ts';
+import { describeRoles } from '../language/plan/describe.ts';
 import type {
   FrontierPoint,
   Objective,
@@ -38,6 +39,7 @@ import type {
   UncheckedPlan,
   Zones,
 } from '../language/plan/document.ts';
+import { placeOnMachines } from '../language/plan/machines.ts';
 import { survivalOf } from '../language/plan/survival.ts';
 import { type Checked, loadProgram } from '../language/syntax/load.ts';
 import { printChecked } from '../language/syntax/round-trip.ts';
@@ -66,6 +68,7 @@ import {
   findZoneShortage,
   machineLimit,
   onCluster,
+  withPlacements,
 } from './extract/on-machines.ts';
 import { stepsOf } from './extract/place.ts';
 import type { PlanRoot, PlanTable } from './extract/plan-table.ts';
@@ -91,11 +94,9 @@ import {
 import { usedCuts } from './rewrite/used-cuts.ts';
 import {
   batchSizeOf,
-  hostsOfBatchers,
   isWorthSearching,
   lineageOf,
   scalableRoles,
-  smallestExpansion,
   sparesOf,
   type Variant,
   variantsOf,
@@ -113,13 +114,15 @@ export interface OptimizeRequest {
   readonly serviceRules?: readonly ServiceRule[];
   /** The machine limit. Null means three times the machines of the original. */
   readonly machinesMax: number | null;
-  /** The most processes on one machine. If it is given, the plan has a placement. */
+  /** The most hosts on one machine. The default is 1. */
   readonly cores?: number;
+  /** Whether the nodes of a replicated service may share hosts. The default is `savesMachines`. */
+  readonly sharesHosts?: boolean;
   /** The target throughput in commands per second. Null means as high as possible. */
   readonly target: number | null;
   /** The highest predicted latency of one command without load, in milliseconds. */
   readonly latencyMs?: number;
-  /** With several zones, the plan has a placement and must survive the loss of any one. */
+  /** With several zones, the plan must survive the loss of any one. */
   readonly zones?: Zones;
   readonly seed: number;
   readonly limits: SearchLimits;
@@ -179,13 +182,8 @@ export async function optimize(
   if (zoneShortage !== null) return err([zoneShortage]);
   const layout = { cores: cores ?? 1, zones };
   const machines = cores === undefined ? request.machinesMax : machineLimit(base, request, layout);
-  // Without cores or logs, a program that is too large may still shrink by fusion.
-  const mustFit = cores !== undefined || loaded.value.written.roles.some(({ log }) => log);
-  if (mustFit && machines !== null && findShortage(base, machines, layout) !== null) {
-    const smallest = smallestExpansion(loaded.value, usableRules(request));
-    const shortage = findShortage(smallest, machines, layout);
-    if (shortage !== null) return err([shortage]);
-  }
+  const shortage = machines === null ? null : findShortage(base, machines);
+  if (shortage !== null) return err([shortage]);
 
   // The solver takes a second to start, so start it while the program is being measured.
   const solver = createSolver();
@@ -194,12 +192,10 @@ export async function optimize(
     const laws = await checkLaws(loaded.value, solver, request.functions, request.signal);
     if (hasErrors(laws)) return err(laws);
     report(request, 'measure', `${base.name} as written`);
-    const input = await measuredVariants(loaded.value, request, solver);
+    const input = await measuredVariants(loaded.value, { ...layout, machines }, request, solver);
     if (input.kind === 'err') return input;
-    if (cores === undefined) return await bestCheckedPlan(input.value, request, solver);
-    const cluster = { cores, zones, machines, spares: sparesOf(input.value.variants) };
-    const inCores = { ...request, machinesMax: machines && machines * cores };
-    return await bestCheckedPlan({ ...input.value, cluster }, inCores, solver);
+    const inCores = { ...request, machinesMax: machines && machines * layout.cores };
+    return await bestCheckedPlan(input.value, inCores, solver);
   } finally {
     await solver.dispose();
   }
@@ -221,12 +217,20 @@ function report(request: OptimizeRequest, phase: Phase, text: string): void {
   request.onProgress?.({ kind: 'phase', phase, text });
 }
 
-/** Fused roles pause and restart together, so the request must be about saving machines. */
-export function usableRules(request: Omit<OptimizeRequest, 'source'>): readonly ServiceRule[] {
-  const { serviceRules = [], objective, machinesMax, cores } = request;
+/** The nodes of a host pause and restart together, so only such a request lets them share one. */
+export function savesMachines(request: Omit<OptimizeRequest, 'source'>): boolean {
+  const { objective, machinesMax, cores } = request;
   const isLimited = machinesMax !== null || cores !== undefined || hasRequirements(request);
-  const savesMachines = isLimited || objective === 'machines' || objective === 'dollars';
-  return serviceRules.filter((rule) => savesMachines || !rule.fuses);
+  return isLimited || objective === 'machines' || objective === 'dollars';
+}
+
+/**
+ * Only a log says which failures it tolerates. Other roles may be meant to fail independently, as a
+ * primary and its backup are, so they share hosts only if the program does not fit otherwise.
+ */
+function mayShareHosts({ written, program }: Checked, cluster: Cluster, request: OptimizeRequest) {
+  if (written.roles.some(({ log }) => log)) return request.sharesHosts ?? savesMachines(request);
+  return placeOnMachines(describeRoles(program), cluster).length > (cluster.machines ?? Infinity);
 }
 
 function batchesInputs({ work }: CostModel): boolean {
@@ -242,18 +246,19 @@ interface Variants {
   readonly variants: readonly Variant[];
   readonly services: ServiceSpace;
   readonly declined: readonly RejectedRewrite[];
-  /** Present if the plan must be placed. The request's machine limit then counts cores. */
-  readonly cluster?: Cluster;
+  /** It has the limit in machines. That of the request counts cores. */
+  readonly cluster: Cluster;
+  readonly sharesHosts: boolean;
 }
 
 /** Profiles the original, and the expansions of its designs. */
 async function measuredVariants(
   checked: Checked,
+  limit: Omit<Cluster, 'spares'>,
   request: OptimizeRequest,
   solver: Solver,
 ): Promise<Result<Variants, readonly Diagnostic[]>> {
-  const { model, limits, signal } = request;
-  const serviceRules = usableRules(request);
+  const { model, limits, signal, serviceRules = [] } = request;
   const saturates = batchesInputs(model);
   const profile = await measureWorkload(checked.program, { ...request, saturates });
   if (profile.kind === 'err') return profile;
@@ -281,7 +286,14 @@ async function measuredVariants(
     return signal?.aborted ? 'the search stopped first' : 'its workload cannot be profiled';
   };
   const { variants, declined } = await variantsOf(original, services, { model, measure });
-  return ok({ variants, services, declined: [...services.declined, ...declined] });
+  const cluster = { ...limit, spares: sparesOf(variants) };
+  return ok({
+    variants,
+    services,
+    declined: [...services.declined, ...declined],
+    cluster,
+    sharesHosts: mayShareHosts(checked, cluster, request),
+  });
 }
 
 /** The best plan of one search, before its steps are checked. */
@@ -347,7 +359,8 @@ async function bestCheckedPlan(
       search: signal?.aborted === true ? { ...stopped, stop: 'interrupted' } : stopped,
     };
     const assumed = [...trustedParts(original, plan.logs ?? []), ...assumedBy(best, results)];
-    const placed = input.cluster ? onCluster(plan, input.cluster) : plan;
+    const restated = request.cores === undefined ? plan : onCluster(plan, input.cluster);
+    const placed = withPlacements(restated, input.cluster);
     const document = withCertificate(placed, results, solver.engine, assumed);
     const { variant, saturated, extracted, reached } = best;
     const services = { services: input.services, terms: variant.terms };
@@ -411,7 +424,7 @@ async function excludeRefused(
 /** Finds the blocked rewrites of a plan. Edited programs are searched, but not certified. */
 function adviceFor(
   best: Candidate,
-  { variants }: Variants,
+  { variants, cluster }: Variants,
   request: OptimizeRequest,
   solver: Solver,
 ): ReturnType<typeof advise> {
@@ -429,7 +442,7 @@ function adviceFor(
       routeClients: overrides?.routeClients ?? routeClients,
       onProgress: () => undefined,
     };
-    const input = await measuredVariants(edited, silent, solver);
+    const input = await measuredVariants(edited, cluster, silent, solver);
     if (input.kind === 'err') return null;
     const bestCandidate = candidateFinder(input.value, silent, solver);
     const found = await bestCandidate(Exclusions.withoutDoubted());
@@ -441,10 +454,7 @@ function adviceFor(
     signal,
     routeClients,
     replicates: request.rules.some(replicates),
-    scalable: new Set([
-      ...variants.flatMap(scalableRoles),
-      ...hostsOfBatchers(best.variant.checked),
-    ]),
+    scalable: new Set(variants.flatMap(scalableRoles)),
   };
   return advise({ ...best, ...options, checked, profile, solver, load, planOf });
 }
@@ -654,7 +664,7 @@ async function saturateAndProfile(
 /** Extracts the best plan of all variants. The first is the original. */
 async function extract(
   searches: readonly Searched[],
-  { services, declined, cluster }: Variants,
+  { services, declined, cluster, sharesHosts }: Variants,
   exclusions: Exclusions,
   request: OptimizeRequest,
 ): Promise<Candidate> {
@@ -666,9 +676,10 @@ async function extract(
   const tables: PlanTable[] = [];
   for (const each of searches) {
     const table = tableWithRouteCosts(spaceOf(each), each.measured, original, request);
-    tables.push(await runTimeSliced(table, request.signal));
+    const built = await runTimeSliced(table, request.signal);
+    tables.push(sharesHosts ? { ...built, sharedOn: cluster } : built);
   }
-  const extraction = extractFitting(tables, original, request, cluster ?? null);
+  const extraction = extractFitting(tables, original, request, cluster);
   const extracted = await runTimeSliced(extraction, request.signal);
   const chosen = defined(
     searches.find(({ roots }) => roots === extracted.table.searched.roots),
@@ -711,7 +722,7 @@ async function extract(
     return runTimeSliced(routed, request.signal);
   };
   const { reached } = extracted;
-  const choices = { tables, cluster: cluster ?? null };
+  const choices = { tables, cluster };
   return {
     document,
     variant,

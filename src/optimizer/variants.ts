@@ -10,23 +10,15 @@ import type { RejectedRewrite } from '../base/search-record.ts';
 import type { MeasuredLoad } from '../engine/sim/profile/profiler.ts';
 import type { Design } from '../language/ir/design.ts';
 import type { Keys } from '../language/ir/partition-key.ts';
-import type { Program } from '../language/ir/program.ts';
-import { hasJavaScript, isRequest, roleNamed } from '../language/ir/schema.ts';
+import { hasJavaScript, isRequest } from '../language/ir/schema.ts';
 import { machinesOf, membersOf } from '../language/ir/size.ts';
 import type { ServiceParts } from '../language/replication/design.ts';
-import { logRolesIn } from '../language/replication/fusion.ts';
 import { type Checked, type Designed, withDesign } from '../language/syntax/load.ts';
 import { type ComponentLoad, type Measured, roleLoads } from './extract/component-load.ts';
 import { type CostModel, timeOf } from './extract/cost-model.ts';
 import type { Count } from './extract/count.ts';
-import { fusedProfile } from './extract/fused-profile.ts';
 import { busiestShare, heaviestShare } from './extract/skew.ts';
-import {
-  keysText,
-  type ServiceRule,
-  type ServiceSpace,
-  type ServiceTerm,
-} from './rewrite/services.ts';
+import { keysText, type ServiceSpace, type ServiceTerm } from './rewrite/services.ts';
 
 export interface Variant extends Measured {
   readonly checked: Checked | Designed;
@@ -51,11 +43,11 @@ export interface VariantOptions {
   readonly measure: (checked: Checked) => Promise<MeasuredLoad | string>;
 }
 
-const choices = ['isBatched', 'keys', 'reads', 'embedsBatchers', 'isFused'] as const;
+const choices = ['isBatched', 'keys', 'reads'] as const;
 
 type Change = Partial<Pick<ServiceTerm, (typeof choices)[number]>>;
 
-/** From this many variants on, only fusion adds more. Each is profiled, which takes seconds. */
+/** From this many variants on, none is added. Each is profiled, which takes seconds. */
 const variantsMax = 16;
 
 /**
@@ -104,42 +96,7 @@ export async function variantsOf(
       if (grouped !== null) variants.push(grouped);
     }
   }
-  // Fusion applies to all services at once, so that the smallest expansion is always a variant.
-  const fuseAll = async (before: Variant, operator: string, change: Change): Promise<void> => {
-    let after = before;
-    for (const index of space.services.keys()) {
-      after = (await rewrite(after, index, operator, change)) ?? after;
-    }
-    if (after !== before) variants.push(after);
-  };
-  for (const before of mostRewritten(variants)) {
-    await fuseAll(before, 'embedded', { embedsBatchers: true });
-  }
-  for (const before of [...variants]) await fuseAll(before, 'fused', { isFused: true });
   return { variants, declined };
-}
-
-/**
- * Returns the last variant without groups, and the last of all. Embedding batchers takes a new
- * profile, so it is tried only where every service has the rewrites that help it. A service with
- * groups cannot embed its batchers, but another service beside it can.
- */
-function mostRewritten(variants: readonly Variant[]): ReadonlySet<Variant> {
-  const withoutGroups = variants.filter(({ terms }) => terms.every(({ keys }) => keys === null));
-  return new Set([...withoutGroups.slice(-1), ...variants.slice(-1)]);
-}
-
-/** Returns the expansion with the fewest processes that the rules allow. */
-export function smallestExpansion(checked: Checked, rules: readonly ServiceRule[]): Program {
-  if (!rules.some(({ fuses }) => fuses === 'log roles')) return checked.program;
-  let smallest = { design: {}, program: checked.program };
-  for (const { name } of checked.written.roles.filter(({ log }) => log !== undefined)) {
-    const direct = { isBatched: false, keys: null, isFused: true } as const;
-    const design = { ...smallest.design, [name]: direct };
-    const designed = withDesign(checked, design);
-    if (designed.kind === 'ok') smallest = { design, program: designed.value.program };
-  }
-  return smallest.program;
 }
 
 /** Returns the variants on the way from the original to this one, without the original. */
@@ -152,16 +109,6 @@ export function lineageOf(variant: Variant): readonly (Variant & { step: Service
 export function scalableRoles({ program, counts = [] }: Variant): readonly string[] {
   const grouped = program.roles.filter(({ groups }) => groups !== undefined);
   return [...grouped.map(({ name }) => name), ...counts.flatMap(({ role }) => role ?? [])];
-}
-
-/** Returns the roles that also run batchers. Batchers on further machines would relieve them. */
-export function hostsOfBatchers(expanded: Checked | Designed): readonly string[] {
-  // Only a rewritten program has a design, and the original has no batchers.
-  if (!('fusions' in expanded)) return [];
-  const hostOf = new Map(expanded.fusions.map(({ part, host }) => [part, host]));
-  const entries = expanded.services.flatMap(({ batcher }) => hostOf.get(batcher) ?? []);
-  // An entry role may itself run in the replicas.
-  return entries.map((entry) => hostOf.get(entry) ?? entry);
 }
 
 /** Returns the batchers of all variants, with the number of them that must be on different machines. */
@@ -177,28 +124,17 @@ async function variantWith(
   { measure }: VariantOptions,
 ): Promise<(Omit<Variant, 'step'> & { readonly checked: Designed }) | string> {
   const terms = before.terms.map((each) => (each.role === term.role ? term : each));
-  const rewritten = terms.filter((term) => term.isBatched || term.keys !== null || term.isFused);
+  const rewritten = terms.filter((term) => term.isBatched || term.keys !== null);
   const design = Object.fromEntries(
-    rewritten.map(({ role, isBatched, keys, reads, embedsBatchers, isFused }) => [
+    rewritten.map(({ role, isBatched, keys, reads }) => [
       role,
-      {
-        isBatched,
-        keys,
-        ...(reads && { reads }),
-        ...(embedsBatchers && { embedsBatchers }),
-        ...(isFused && { isFused }),
-      },
+      { isBatched, keys, ...(reads && { reads }) },
     ]),
   );
   const designed = withDesign(before.checked, design);
   if (designed.kind === 'err') return designed.error;
   const checked = designed.value;
-  // A role that becomes sequential has other ticks than before.
-  const [old, host] = [before, checked].map(({ program }) => roleNamed(program, term.role));
-  const profile =
-    term.isFused && old?.sequential === host?.sequential
-      ? fusedProfile(before, checked.program, term.role, logRolesIn(term.role, checked))
-      : await measure(checked);
+  const profile = await measure(checked);
   if (typeof profile === 'string') return profile;
   const measured = { program: checked.program, profile };
   const counts = checked.services.flatMap((parts) => countsOf(checked, measured, parts, design));
@@ -211,7 +147,6 @@ function countsOf(
   { role, batcher, batchers, batchersMin: min, groups, name }: ServiceParts,
   design: Design,
 ): readonly Count[] {
-  if (batchers === null) return [];
   const load = defined(roleLoads(measured).get(batcher), 'a batcher has a load');
   const commands = load.arrivals.filter(
     ({ channel }) => channel !== name('ordered') && channel !== name('close'),
@@ -254,17 +189,7 @@ function leastSkewed(original: Variant, terms: readonly ServiceTerm[]): Keys | n
   return sortedBy(candidates, skewOf)[0] ?? null;
 }
 
-function summaryOf(designed: Designed, term: ServiceTerm): string {
-  const { written } = designed;
-  const { role, keys, reads } = term;
-  if (term.isFused) {
-    return `runs \`${logRolesIn(role, designed).join('` and `')}\` in the processes of \`${role}\``;
-  }
-  if (term.embedsBatchers) {
-    const parts = designed.services.find((each) => each.role === role);
-    const { batcher, entry } = defined(parts, 'a batched service has parts');
-    return `runs \`${batcher}\` in the processes of \`${entry}\``;
-  }
+function summaryOf({ written }: Designed, { role, keys, reads }: ServiceTerm): string {
   if (keys === null && reads !== null) {
     return `lets one replica of \`${role}\` execute each batch of \`${reads.join('`, `')}\``;
   }

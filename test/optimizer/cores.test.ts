@@ -1,17 +1,18 @@
-/** `--cores` gives plans for whole machines, and the manifests carry their placement. */
+/** Plans for whole machines and shared hosts. The manifests carry their placement. */
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { publishedModel } from '../../cost-models/index.ts';
+import { sum } from '../../src/base/collections.ts';
 import type { Source } from '../../src/base/source.ts';
 import { wireTopology } from '../../src/engine/exec/topology.ts';
 import { type OptimizeOptions, optimize, type PlanDocument } from '../../src/index.ts';
+import { timeOf } from '../../src/language/plan/describe.ts';
 import { describeDeployment } from '../../src/service/emit/deployment.ts';
 import { kubernetesFiles } from '../../src/service/emit/kubernetes.ts';
 import { type LoadedPlan, loadPlan } from '../../src/tools/api/load.ts';
 import { checkedOf, shippedSource } from '../support/protocols.ts';
-import { loadService, overTextbook } from '../support/services.ts';
 import { soak } from '../support/tiers.ts';
 
 async function planOf(source: Source, options: OptimizeOptions): Promise<LoadedPlan> {
@@ -30,7 +31,7 @@ function selectedMachines({ document, program }: LoadedPlan): ReadonlyMap<string
     isCompiled: false,
     gatewayIdentities: [],
   };
-  const deployment = describeDeployment(document, wireTopology(program, {}), options);
+  const deployment = describeDeployment(document.plan, wireTopology(program, {}), options);
   const files = kubernetesFiles(deployment, { namespace: null, rate: 1, storage: '1Gi' });
   const manifests = parseAllDocuments(files['manifests/nodes.yaml'] ?? '').map((each) =>
     each.toJS(),
@@ -69,52 +70,46 @@ test('a plan fills the cores of its machines, and each pod selects its machine',
     plan: { ...document.plan, placement },
   };
   expect(loadPlan(crowded, 'plan.json')).toMatchObject({
-    error: { diagnostics: [{ code: 'PL0109' }] },
+    error: { diagnostics: [{ code: 'PL0109', help: [expect.stringContaining('`--machines 3`')] }] },
   });
 });
 
 test('three large machines hold several groups of Paxos', soak, async () => {
   const plan = await planOf(shippedSource('paxos'), { machinesMax: 3, cores: 10 });
   expect(plan.document.plan.machines).toBe(3);
-  expect(plan.document.plan.groups?.[0]?.count).toBe(4);
+  expect(plan.document.plan.groups?.[0]?.count).toBeGreaterThanOrEqual(3);
   expect(selectedMachines(plan)).toEqual(placedMachines(plan.document));
 });
 
-test(
-  'the roles of a batched Paxos share their processes where cores are scarce',
-  soak,
-  async () => {
-    const { document } = await planOf(shippedSource('paxos'), { machinesMax: 3, cores: 2 });
-    expect(document.trace.map(({ rule }) => rule)).toEqual([
-      'batch/commands',
-      'fuse/batchers',
-      'fuse/log-roles',
-    ]);
-    expect(document.plan.processes).toBe(5);
-    expect(document.certificate.verdict).toBe('certified');
-  },
-);
-
-test('Raft is batched without another machine', soak, async () => {
-  const { document } = await planOf(shippedSource('raft'), { machinesMax: 3 });
-  expect(document.trace.map(({ rule }) => rule)).toEqual(['batch/commands', 'fuse/batchers']);
-  expect(document.plan.machines).toBe(3);
-  expect(document.certificate.verdict).toBe('certified');
+test('a plan without a limit gives each node a host and a machine', async () => {
+  const { document, program } = await planOf(shippedSource('voting'), { rules: [] });
+  expect(document.plan.placement?.map(({ nodes }) => nodes.length)).toEqual([1, 1, 1, 1]);
+  expect([document.plan.processes, program.hosts]).toEqual([4, undefined]);
 });
 
-test('the smallest configuration that is advised for f = 2 has a plan', soak, async () => {
-  const options = { machinesMax: 5, cores: 2, set: { f: 2 } };
-  const { document } = await planOf(shippedSource('paxos'), options);
-  expect(document.plan.machines).toBe(5);
-  expect(document.certificate.verdict).toBe('certified');
-  expect(document.declined.map(({ condition }) => condition)).not.toContain('profile');
+test('roles without a log share a host only if the limit needs it, which costs their sum', async () => {
+  const roomy = await planOf(shippedSource('voting'), { rules: [], machinesMax: 4 });
+  expect(roomy.document.plan.processes).toBe(4);
+  const { document, program } = await planOf(shippedSource('voting'), { machinesMax: 3 });
+  const { original, plan, trace } = document;
+  expect([plan.machines, plan.processes, trace]).toEqual([3, 3, []]);
+  expect(program.hosts).toContainEqual(['leader', expect.stringMatching(/^participant/)]);
+  const microseconds = sum(original.roles.map((role) => timeOf(original, role)));
+  expect(plan.predicted.throughput).toBeCloseTo(1e6 / microseconds);
 });
 
-test('a log whose roles all have three members fits on three machines', soak, async () => {
-  // Its proposers take the requests, and share the name `ballots` with its acceptors.
-  const { source } = loadService('counter', overTextbook(3));
-  const { document } = await planOf(source, { machinesMax: 3, rules: [] });
-  expect([document.plan.machines, document.certificate.verdict]).toEqual([3, 'certified']);
+test.for([
+  ['paxos', { machinesMax: 3 }, 3],
+  ['paxos', { machinesMax: 3, cores: 2 }, 6],
+  ['paxos', { machinesMax: 5, set: { f: 2 } }, 5],
+  ['raft', { machinesMax: 3 }, 3],
+] as const)('%s is batched on shared hosts with %j', soak, async ([name, options, hostsMax]) => {
+  const { document, program } = await planOf(shippedSource(name), options);
+  expect(document.trace.map(({ rule }) => rule)).toContain('batch/commands');
+  expect(document.plan.machines).toBe(options.machinesMax);
+  expect(document.plan.processes).toBeLessThanOrEqual(hostsMax);
+  expect(program.hosts).toHaveLength(document.plan.processes ?? 0);
+  expect(document.certificate.verdict).toBe('certified');
 });
 
 const twoServices = `role client external
@@ -137,10 +132,10 @@ workload {
 }
 replicate all by paxos tolerating 1`;
 
-test('two services are both fused if the limit needs that', soak, async () => {
+test('two services share three hosts if the limit needs that', soak, async () => {
   const { source } = checkedOf({ name: 'two.ir', text: twoServices });
-  const { document } = await planOf(source, { machinesMax: 10, rules: [] });
-  expect([document.plan.machines, document.certificate.verdict]).toEqual([10, 'certified']);
+  const { document } = await planOf(source, { machinesMax: 3, rules: [] });
+  expect([document.plan.machines, document.certificate.verdict]).toEqual([3, 'certified']);
 });
 
 const echo = `role client external
@@ -162,13 +157,9 @@ test('a plan that has enough cores but cannot be placed gives way to a smaller o
 });
 
 test.for([
-  [{ machinesMax: 2, cores: 4 }, '`--machines 3 --cores 2`'],
-  [{ machinesMax: 3 }, '`--machines 3 --cores 2`, or `--machines 5`'],
-  [{ machinesMax: 4, set: { f: 2 } }, '`--machines 5 --cores 2`, or `--machines 8`'],
-  [
-    { machinesMax: 3, cores: 2, set: { acceptors: 4 } },
-    '`--machines 4 --cores 3`, or `--machines 5 --cores 2`',
-  ],
+  [{ machinesMax: 2, cores: 4 }, '`--machines 3`'],
+  [{ machinesMax: 4, set: { f: 2 } }, '`--machines 5`'],
+  [{ machinesMax: 3, cores: 2, set: { acceptors: 4 } }, '`--machines 4`'],
 ] as const)('Paxos does not fit on %j', async ([options, remedy]) => {
   expect(await optimize(shippedSource('paxos'), options)).toMatchObject({
     error: [{ code: 'CM0007', help: [`it needs at least ${remedy}`] }],

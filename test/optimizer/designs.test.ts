@@ -2,8 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { type OptimizeOptions, optimize, type PlanDocument } from '../../src/index.ts';
-import { hostsOfBatchers } from '../../src/optimizer/variants.ts';
-import { catalogReads, designed, loadService, overTextbook } from '../support/services.ts';
+import { catalogReads, loadService } from '../support/services.ts';
 import { soak } from '../support/tiers.ts';
 
 async function planOf(name: string, options: OptimizeOptions = {}): Promise<PlanDocument> {
@@ -35,18 +34,11 @@ test('more machines buy more groups, and no plan exceeds its limit', soak, async
 });
 
 test(
-  'a target that the original meets needs no groups, and no separate batchers',
+  'a target that the original meets needs no groups, and only three machines',
   soak,
   async () => {
-    const options = { objective: 'machines', target: 1000 } as const;
-    const { plan, design, trace } = await planOf('accounts', options);
-    const rules = ['batch/commands', 'fuse/batchers', 'fuse/log-roles'];
-    expect(trace.map(({ rule }) => rule)).toEqual(rules);
-    expect(plan.machines).toBe(5);
-    // Batches cost no machine here, and win the tie with less work.
-    expect(design).toEqual({
-      bank: { isBatched: true, keys: null, embedsBatchers: true, isFused: true },
-    });
+    const { plan } = await planOf('accounts', { objective: 'machines', target: 1000 });
+    expect(plan).toMatchObject({ machines: 3, processes: 3, groups: [{ count: 1 }] });
   },
 );
 
@@ -60,14 +52,4 @@ test('reads without once travel in markers, with a certificate', soak, async () 
 test('a read that is once is declined, with the remedy', soak, async () => {
   const { declined } = await planOf('store');
   expect(declined.find(({ rule }) => rule === 'read/markers')?.reason).toContain('Remove `once`');
-});
-
-test('the host of a batcher is found through every fusion', () => {
-  const service = loadService('accounts', overTextbook(3));
-  const apart = { isBatched: true, keys: null };
-  const embedded = { ...apart, embedsBatchers: true } as const;
-  const designs = [apart, embedded, { ...embedded, isFused: true } as const];
-  const hosts = designs.map((bank) => hostsOfBatchers(designed(service, { bank })));
-  expect(hosts).toEqual([[], ['proposer'], ['bank']]);
-  expect(hostsOfBatchers(service)).toEqual([]);
 });

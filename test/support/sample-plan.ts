@@ -35,7 +35,6 @@ export const samplePlan: PlanDocument = {
       role('server', ['a(x) :- b(x)', 'c@d(x) :~ a(x)']),
       role('store', ['s(x) :+ s(x)'], { of: 3 }),
       role('log', []),
-      role('old', []),
     ],
     predicted: { throughput: 1000, latencyMs: 1, dollarsPerHour: 1.2, bottleneck: 'server' },
   },

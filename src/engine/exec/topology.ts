@@ -158,6 +158,19 @@ export function topologyOf(program: Program, options: TopologyOptions): Topology
   };
 }
 
+/** Returns the members that have a node on each host, as far as a host has several. */
+export function membersByHost({
+  program,
+  nodes,
+  domains,
+}: Topology): readonly (readonly FaultDomain[])[] {
+  const members = (program.hosts ?? []).map((names) => {
+    const hosted = nodes.filter(({ name }) => names.includes(name));
+    return [...new Set(hosted.map(({ domain }) => at(domains, domain)))];
+  });
+  return members.filter((each) => each.length > 1);
+}
+
 /** Returns the name of a role in one of its groups: `acceptor.1`, or `acceptor` if it has one. */
 export function nameInGroup(program: Program, role: string, group: number): string {
   return groupsOf(program, role) === 1 ? role : `${role}.${group}`;

@@ -27,7 +27,7 @@ export interface Message {
  * A scheduled event. `epoch` is the crash count of the process at scheduling time, so that events
  * from before a crash can be discarded. `inject` starts a crash, restart or network partition,
  * `follow` stops a process that has outlived another of its member, `restore` brings stopped
- * processes back up, as a new incarnation of `domain` if given. `cut` starts a given network
+ * processes back up, as a new incarnation of each of `domains`. `cut` starts a given network
  * partition, and `heal` ends one.
  */
 export type SimulationEvent =
@@ -53,7 +53,7 @@ export type SimulationEvent =
   | {
       readonly kind: 'restore';
       readonly processes: readonly number[];
-      readonly domain: number | null;
+      readonly domains: readonly number[];
     }
   | { readonly kind: 'cut' | 'heal'; readonly partition: Partition };
 

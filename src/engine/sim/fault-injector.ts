@@ -1,13 +1,13 @@
 /**
  * Fault injection for members: decides when crashes, restarts and network partitions occur and
- * which members they affect. Message faults are in `network.ts`.
+ * which members they affect. The members of a host crash and restart together. Message faults are in `network.ts`.
  */
 import { at, defined } from '../../base/assert.ts';
 import type { Prng } from '../../base/prng.ts';
 import { qualified } from '../../language/ir/names.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { restartsAlone } from '../exec/restarts-alone.ts';
-import type { FaultDomain } from '../exec/topology.ts';
+import { type FaultDomain, membersByHost } from '../exec/topology.ts';
 import type { Deployment } from './deployment.ts';
 import type { FaultFilter, FaultName, FaultRates, Partition } from './faults.ts';
 
@@ -18,10 +18,10 @@ export interface InjectedFault {
   /** The other processes of the member, which go on until they notice the fault. */
   readonly survivors: readonly { readonly process: number; readonly forUs: number }[];
   /**
-   * The fault domain that starts a new incarnation. Null if a single process restarts, and for a
+   * The fault domains that start a new incarnation. Empty if a single process restarts, and for a
    * network partition.
    */
-  readonly domain: number | null;
+  readonly domains: readonly number[];
   readonly partition: Partition | null;
   /** The time until the stopped processes restart in microseconds, or 0 if they do not. */
   readonly lastsUs: number;
@@ -50,8 +50,9 @@ export class FaultInjector {
   readonly #attempted = new Map<FaultName, number>();
   /** The current network partitions, and the times at which they heal. */
   readonly #healsAt = new Map<Partition, number>();
-  /** The targets of the crashes drawn so far. */
-  readonly #crashed: FaultDomain[] = [];
+  /** The groups that each crash drawn so far has hit. */
+  readonly #crashed: ReadonlySet<number>[] = [];
+  readonly #hosts: readonly (readonly FaultDomain[])[];
   #partitions = 0;
 
   constructor(
@@ -63,6 +64,7 @@ export class FaultInjector {
     this.#candidates = deployment.domains
       .filter(({ role }) => !deployment.program.groups?.includes(role))
       .filter((domain) => victim === null || victim === domain.name);
+    this.#hosts = victim === null ? membersByHost(deployment) : [];
     this.#deployment = deployment;
     this.#faults = faults;
     this.#rates = rates;
@@ -125,16 +127,17 @@ export class FaultInjector {
     const target = this.#pickTarget(fault, running);
     if (target === null) return null;
     this.#attempted.set(fault, count);
-    if (fault === 'crash') this.#crashed.push(target);
+    const hit = this.#failingWith(target);
+    if (fault === 'crash') this.#crashed.push(new Set(hit.map(({ group }) => group)));
     const hasTargets = fault !== 'crash' || this.#candidates.some((each) => this.#mayCrash(each));
     const nextAfterUs = count < this.#rates.eachMax && hasTargets ? lastsUs + pause : null;
-    const deaths = this.#stagger(target, lastsUs);
-    const nothing = { stop: [], survivors: [], domain: null, partition: null, nextAfterUs };
+    const deaths = { ...this.#stagger(hit, lastsUs), domains: hit.map(({ index }) => index) };
+    const nothing = { stop: [], survivors: [], domains: [], partition: null, nextAfterUs };
     if (!this.#faults.admitNext()) return { ...nothing, lastsUs: 0 };
     this.#injected.set(fault, (this.#injected.get(fault) ?? 0) + 1);
     switch (fault) {
       case 'crash':
-        return { ...nothing, ...deaths, domain: target.index, lastsUs: 0 };
+        return { ...nothing, ...deaths, lastsUs: 0 };
       case 'part-restart':
         return { ...nothing, stop: [this.#prng.pick(target.nodes)], lastsUs };
       case 'partition':
@@ -143,7 +146,7 @@ export class FaultInjector {
         return { ...nothing, partition: { ...sides, lastsUs }, lastsUs: 0 };
       }
       default:
-        return { ...nothing, ...deaths, domain: target.index, lastsUs };
+        return { ...nothing, ...deaths, lastsUs };
     }
   }
 
@@ -167,9 +170,14 @@ export class FaultInjector {
    * until its lease expires or it is told to reset, whichever comes first. It takes no input between
    * the two, so both count as one stop, at any time up to the recovery.
    */
-  #stagger({ nodes }: FaultDomain, lastsUs: number): Pick<InjectedFault, 'stop' | 'survivors'> {
+  #stagger(
+    hit: readonly FaultDomain[],
+    lastsUs: number,
+  ): Pick<InjectedFault, 'stop' | 'survivors'> {
     const prng = this.#staggerPrng;
-    if (nodes.length === 1 || prng.chance(0.5)) return { stop: nodes, survivors: [] };
+    const nodes = hit.flatMap((domain) => domain.nodes);
+    if (hit.length > 1 || nodes.length === 1 || prng.chance(0.5))
+      return { stop: nodes, survivors: [] };
     const first = prng.pick(nodes);
     const survivors = nodes
       .filter((process) => process !== first)
@@ -179,7 +187,9 @@ export class FaultInjector {
 
   #pickTarget(fault: FaultName, running: readonly FaultDomain[]): FaultDomain | null {
     if (fault !== 'part-restart') {
-      const targets = running.filter((domain) => fault !== 'crash' || this.#mayCrash(domain));
+      const targets = running
+        .filter((domain) => this.#failingWith(domain).every((each) => running.includes(each)))
+        .filter((domain) => fault !== 'crash' || this.#mayCrash(domain));
       return targets.length === 0 ? null : this.#prng.pick(targets);
     }
     const restartable = running.flatMap((domain) => {
@@ -192,10 +202,17 @@ export class FaultInjector {
     return restartable.length === 0 ? null : this.#prng.pick(restartable);
   }
 
+  /** Returns the members of the first host that `member` shares, or else only `member`. */
+  #failingWith(member: FaultDomain): readonly FaultDomain[] {
+    return this.#hosts.find((members) => members.includes(member)) ?? [member];
+  }
+
   /** Each group has its own budget of crashes. Roles without groups share that of group 0. */
-  #mayCrash({ group }: FaultDomain): boolean {
-    const crashes = this.#crashed.filter((each) => each.group === group).length;
-    return crashes === 0 || crashes < crashesTolerated(this.#deployment.program);
+  #mayCrash(target: FaultDomain): boolean {
+    return this.#failingWith(target).every(({ group }) => {
+      const crashes = this.#crashed.filter((groups) => groups.has(group)).length;
+      return crashes === 0 || crashes < crashesTolerated(this.#deployment.program);
+    });
   }
 }
 

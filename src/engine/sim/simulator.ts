@@ -256,7 +256,7 @@ export class Simulator {
         this.#stop(event.process, { isStaggered: true });
         break;
       case 'restore':
-        if (event.domain !== null) this.cluster.newIncarnation(event.domain);
+        for (const domain of event.domains) this.cluster.newIncarnation(domain);
         this.#restore(event.processes);
         break;
       case 'cut':
@@ -505,8 +505,8 @@ export class Simulator {
     if (injected.partition !== null) this.#cut(injected.partition);
     if (injected.lastsUs > 0) {
       const processes = [...injected.stop, ...followers.map(({ process }) => process)];
-      const domain = restartsSeparately ? null : injected.domain;
-      this.#events.after(injected.lastsUs, { kind: 'restore', processes, domain });
+      const domains = restartsSeparately ? [] : injected.domains;
+      this.#events.after(injected.lastsUs, { kind: 'restore', processes, domains });
     }
     if (injected.nextAfterUs !== null)
       this.#events.after(injected.nextAfterUs, { kind: 'inject', fault });

@@ -10,7 +10,5 @@ export function serviceDesignSchema(keys: z.ZodType<Keys>): z.ZodType<ServiceDes
     isBatched: z.boolean(),
     keys: keys.nullable(),
     reads: z.array(z.string()).exactOptional(),
-    embedsBatchers: z.literal(true).exactOptional(),
-    isFused: z.literal(true).exactOptional(),
   });
 }

@@ -15,10 +15,6 @@ export interface ServiceDesign {
   readonly keys: Keys | null;
   /** The requests that travel in markers, which one replica executes. */
   readonly reads?: readonly string[];
-  /** True if each member of the log's entry role also runs a batcher. It needs a single group. */
-  readonly embedsBatchers?: true;
-  /** True if the replicas also run the roles of the log that have as many members. */
-  readonly isFused?: true;
 }
 
 /** By the name of the role. */

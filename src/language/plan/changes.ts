@@ -13,8 +13,7 @@ export type RoleChange =
       readonly removedClauses: readonly string[];
       readonly addedClauses: readonly string[];
     }
-  | { readonly kind: 'kept'; readonly role: PlanRole }
-  | { readonly kind: 'removed'; readonly before: PlanRole };
+  | { readonly kind: 'kept'; readonly role: PlanRole };
 
 export type ChangeKind = RoleChange['kind'];
 
@@ -22,20 +21,13 @@ export type ChangeKind = RoleChange['kind'];
 export const changeMarks: Readonly<Record<ChangeKind, string>> = {
   new: '+',
   changed: '~',
-  removed: '-',
   kept: '=',
 };
 
-/** Returns one change per role, in plan order, followed by the removed roles. */
+/** Returns one change per role, in plan order. No rewrite removes a role. */
 export function roleChanges({ original, plan }: PlanDocument): readonly RoleChange[] {
   const before = new Map(original.roles.map((role) => [role.name, role]));
-  const after = new Set(plan.roles.map((role) => role.name));
-  return [
-    ...plan.roles.map((role) => roleChange(role, before.get(role.name))),
-    ...original.roles
-      .filter((role) => !after.has(role.name))
-      .map((role): RoleChange => ({ kind: 'removed', before: role })),
-  ];
+  return plan.roles.map((role) => roleChange(role, before.get(role.name)));
 }
 
 function roleChange(role: PlanRole, before: PlanRole | undefined): RoleChange {
@@ -54,18 +46,12 @@ function roleChange(role: PlanRole, before: PlanRole | undefined): RoleChange {
     : { kind: 'changed', role, before, removedClauses, addedClauses };
 }
 
-/** Returns the role after the change, or the former role if it was removed. */
-export function changedRole(change: RoleChange): PlanRole {
-  return change.kind === 'removed' ? change.before : change.role;
-}
-
 /** Counts the changes of each kind. */
 export function countChanges(changes: readonly RoleChange[]): Readonly<Record<ChangeKind, number>> {
   const count = (kind: ChangeKind): number => changes.filter((each) => each.kind === kind).length;
   return {
     new: count('new'),
     changed: count('changed'),
-    removed: count('removed'),
     kept: count('kept'),
   };
 }

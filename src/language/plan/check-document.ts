@@ -5,7 +5,6 @@
 
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import type { Program } from '../ir/program.ts';
-import { machinesOf } from '../ir/size.ts';
 import { planProblems, structureProblems } from './check.ts';
 import {
   describeChannels,
@@ -14,7 +13,13 @@ import {
   type RoleDescription,
 } from './describe.ts';
 import type { Deployment, PlanDocument } from './document.ts';
-import { findMisplaced, type Hardware, placeOnMachines } from './machines.ts';
+import {
+  fewestMachines,
+  findMisplaced,
+  type Hardware,
+  hostsOf,
+  placeOnMachines,
+} from './machines.ts';
 import { codecMessages } from './messages.ts';
 
 export interface DocumentPrograms {
@@ -46,22 +51,26 @@ export function checkDocument(
     codecMessages.report('PL0106', undefined, { file, problem }),
   );
   if (problems.length > 0) return problems;
-  const { cores } = document.cost;
-  const zones = document.cost.zones?.count ?? 1;
-  const { placement = [] } = document.plan;
-  const misplaced =
-    cores && findMisplaced(placement, describeRoles(plan), { cores, spares, zones });
-  if (misplaced) return [codecMessages.report('PL0109', undefined, { file, problem: misplaced })];
-  const machines = cores
-    ? [placeOnMachines(describeRoles(original), { cores, spares, zones }).length, placement.length]
-    : [machinesOf(original), machinesOf(plan)];
+  const hardware = {
+    cores: document.cost.cores ?? 1,
+    spares,
+    zones: document.cost.zones?.count ?? 1,
+  };
+  const roles = describeRoles(plan);
+  const { placement = placeOnMachines(roles, hardware), processes } = document.plan;
+  const problem = findMisplaced(placement, roles, hardware);
+  if (problem !== null) {
+    const fewest = fewestMachines(roles, spares);
+    return [codecMessages.report('PL0109', undefined, { file, problem, fewest })];
+  }
+  const originalMachines = placeOnMachines(describeRoles(original), hardware).length;
   const contradictions = [
     ...differences('program.parameters', document.program.parameters, parametersOf(original)),
     ...deploymentDifferences('original', document.original, original),
     ...deploymentDifferences('plan', document.plan, plan),
-    ...differences('original.machines', document.original.machines, machines[0]),
-    ...differences('plan.machines', document.plan.machines, machines[1]),
-    ...(cores ? [] : differences('plan.placement', document.plan.placement, undefined)),
+    ...differences('original.machines', document.original.machines, originalMachines),
+    ...differences('plan.machines', document.plan.machines, placement.length),
+    ...(processes ? differences('plan.processes', processes, hostsOf(placement).length) : []),
     ...differences(
       'plan.groups',
       document.plan.groups ?? [],

@@ -39,8 +39,16 @@ const role = z.object({
   inputsAtOnce: amount.exactOptional(),
 });
 
+const placedMachine = z.object({
+  machine: count,
+  zone: count,
+  nodes: texts,
+  hosts: z.array(texts).exactOptional(),
+});
+
 const summary = z.object({
   machines: count,
+  placement: z.array(placedMachine).exactOptional(),
   roles: z.array(role.omit({ clauses: true })),
   predicted: prediction,
   traffic: z
@@ -66,8 +74,6 @@ const deployment = summary.extend({
 
 /** The keys of groups are plain columns. */
 const design = z.record(z.string(), serviceDesignSchema(z.record(z.string(), z.array(count))));
-
-const placement = z.array(z.object({ machine: count, zone: count, nodes: texts })).exactOptional();
 
 const requirement = z.enum(['tolerate', 'target', 'latency', 'zones', 'machines']);
 
@@ -222,8 +228,8 @@ const schema: z.ZodType<PlanDocument> = z.object({
   ir: z.string(),
   cost,
   design: design.exactOptional(),
-  original: deployment.extend({ placement }),
-  plan: deployment.extend({ channels: z.array(channel), placement }),
+  original: deployment,
+  plan: deployment.extend({ channels: z.array(channel) }),
   runnerUp: runnerUp.exactOptional(),
   measured: z.array(measuredPlan).exactOptional(),
   frontier: z.array(frontierPoint),

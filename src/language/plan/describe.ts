@@ -90,14 +90,20 @@ function mentions(route: string, key: string): boolean {
 
 /** Leaves out the clauses, and reduces each key to its `commandKey`. */
 export function summarize(
-  { machines, roles, predicted, traffic }: Deployment,
+  { machines, roles, predicted, traffic, placement }: Deployment,
   channels: readonly PlanChannel[],
 ): DeploymentSummary {
   const brief = roles.map(({ clauses: _, ...role }) => ({
     ...role,
     partitionKey: commandKey(role, channels),
   }));
-  return { machines, roles: brief, predicted, ...(traffic && { traffic }) };
+  return {
+    machines,
+    roles: brief,
+    predicted,
+    ...(traffic && { traffic }),
+    ...(placement && { placement }),
+  };
 }
 
 /** Returns the CPU time per command of a role's busiest process, or the bottleneck's, in µs. */

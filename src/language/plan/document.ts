@@ -196,7 +196,7 @@ export interface CostRequest {
   readonly model: string;
   /** The machine cap. Absent if the request was for the fewest machines that reach the target. */
   readonly machinesMax?: number;
-  /** The most processes on one machine. Absent if each process has a machine of its own. */
+  /** The most hosts on one machine. Absent if the request left that at 1. */
   readonly cores?: number;
   /** The required throughput, in commands per second. */
   readonly target?: number;
@@ -215,19 +215,19 @@ export interface Zones {
 
 /** The cost model's predictions for a deployment. */
 export interface Prediction {
-  /** The rate at which the busiest machine saturates, in commands per second. */
+  /** The rate at which the busiest host saturates, in commands per second. */
   readonly throughput: number;
   /** The latency of one command in an unloaded system, in milliseconds. */
   readonly latencyMs?: number;
   /** The price of all machines, in dollars per hour. */
   readonly dollarsPerHour?: number;
-  /** The role whose machines saturate first. */
+  /** The role with the most work on that host. */
   readonly bottleneck: string;
 }
 
 /** The roles of a program, with its machine count and predicted performance. */
 export interface Deployment {
-  /** The number of machines, excluding clients. Without `cost.cores`, each has one process. */
+  /** The number of machines, excluding clients. */
   readonly machines: number;
   readonly roles: readonly PlanRole[];
   readonly predicted: Prediction;
@@ -235,17 +235,20 @@ export interface Deployment {
   readonly traffic?: readonly RoleTraffic[];
   /** One entry for each replicated role. Absent if there is none. */
   readonly groups?: readonly ReplicaGroups[];
-  /** Present exactly if `cost.cores` is. */
-  readonly placement?: readonly PlacedMachine[];
   /** Absent in plans of earlier versions. */
+  readonly placement?: readonly PlacedMachine[];
+  /** The number of hosts. Absent in plans of earlier versions. */
   readonly processes?: number;
 }
 
-/** Machines and zones are numbered from 0. `nodes` has the names of the machine's processes. */
+/** Machines and zones are numbered from 0. */
 export interface PlacedMachine {
   readonly machine: number;
   readonly zone: number;
+  /** The names of all nodes on the machine. */
   readonly nodes: readonly string[];
+  /** The same names by host, which is one process on one core. Absent if there is only one. */
+  readonly hosts?: readonly (readonly string[])[];
 }
 
 /** How one replicated role is deployed. */
@@ -263,7 +266,7 @@ export interface ReplicaGroups {
   readonly reads?: readonly string[];
 }
 
-/** A deployment without its clauses: enough to draw it. */
+/** A deployment without its clauses: enough to draw it. It has a placement only if nodes share hosts. */
 export interface DeploymentSummary extends Omit<Deployment, 'roles'> {
   readonly roles: readonly Omit<PlanRole, 'clauses'>[];
 }
@@ -285,9 +288,9 @@ export interface PlanRole {
   readonly origin: string;
   /** The rule that created the role, or `original`. */
   readonly by: string;
-  /** The number of partitions (processes) per member. */
+  /** The number of partitions (nodes) per member. */
   readonly instances: number;
-  /** The number of members. Each group of the role has `instances * of` processes. */
+  /** The number of members. Each group of the role has `instances * of` nodes. */
   readonly of: number;
   /** Present if the name of the only member ends with `:0`, because the role declares a size. */
   readonly numbered?: true;
@@ -297,7 +300,7 @@ export interface PlanRole {
   readonly partitionKey: readonly string[];
   /** The role's clauses, as source text. */
   readonly clauses: readonly string[];
-  /** The utilization of the role's busiest machine at the predicted throughput, from 0 to 1. */
+  /** The share of a core that the role's busiest node takes at the predicted throughput, from 0 to 1. */
   readonly utilization?: number;
   /** The messages per command that the role's busiest process exchanges with other processes. */
   readonly messages?: number;

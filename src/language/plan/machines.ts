@@ -1,13 +1,14 @@
 /**
- * Places the processes of a deployment on machines with several cores (ADR 49). Each process gets a
- * core, and no machine holds processes of two members of one group. The members of a group are
- * spread evenly over the zones.
+ * Places the nodes of a deployment on hosts and machines (ADR 49). A host is one process on one core.
+ * No machine holds nodes of two members of one role in one group, and those members are spread evenly
+ * over the zones.
  */
 
 import { at } from '../../base/assert.ts';
 import { groupBy, sum } from '../../base/collections.ts';
+import { counted } from '../../base/counted.ts';
 import { by, inOrder, sorted, sortedBy } from '../../base/order.ts';
-import type { PlacedMachine, PlanRole } from './document.ts';
+import type { Deployment, PlacedMachine, PlanRole } from './document.ts';
 
 export type RoleSize = Pick<
   PlanRole,
@@ -15,7 +16,7 @@ export type RoleSize = Pick<
 >;
 
 export interface Hardware {
-  /** The most processes on one machine. */
+  /** The most hosts on one machine. */
   readonly cores: number;
   /** The default is 1. */
   readonly zones?: number;
@@ -28,24 +29,34 @@ export interface Hardware {
 
 export const zonesMax = 32;
 
-/** One process of a role. All numbers start at 0. */
-interface PlacedProcess {
+/** One node of a role. All numbers start at 0. */
+interface PlacedNode {
   readonly role: string;
   readonly group: number;
   readonly member: number;
   readonly partition: number;
 }
 
-type Machine = readonly PlacedProcess[];
+type Machine = readonly PlacedNode[];
 
-/** The members that must be on different machines, each as a list of its processes. */
-type Peers = readonly (readonly PlacedProcess[])[];
+/** The members that must be on different machines, each as a list of its nodes. */
+type Peers = readonly (readonly PlacedNode[])[];
 
-export function processesOf(roles: readonly RoleSize[]): number {
+export function nodeCount(roles: readonly RoleSize[]): number {
   return sum(roles.map(({ instances, of, groups = 1 }) => instances * of * groups));
 }
 
-/** Places the processes on as few machines as a greedy search can. */
+/** Returns the nodes of each host. */
+export function hostsOf(placement: readonly PlacedMachine[]): readonly (readonly string[])[] {
+  return placement.flatMap(({ nodes, hosts = [nodes] }) => hosts);
+}
+
+/** Checks whether some host runs several nodes. */
+export function sharesHosts({ placement = [] }: Pick<Deployment, 'placement'>): boolean {
+  return hostsOf(placement).some((nodes) => nodes.length > 1);
+}
+
+/** Gives each node a host of its own, on as few machines as a greedy search can. */
 export function placeOnMachines(
   roles: readonly RoleSize[],
   hardware: Hardware,
@@ -55,22 +66,36 @@ export function placeOnMachines(
   const sets = peersOf(roles, spares).map((peers) => groupBy(peers, () => members++ % zones));
   const machines = upTo(zones).flatMap((zone) => {
     const local = sets.map((byZone) => byZone.get(zone)).filter((peers) => peers !== undefined);
-    return placeInZone(local, cores).map((processes) => ({
-      zone,
-      nodes: processes.map((each) => processName(each, roles)),
-    }));
+    return placeInZone(local, cores).map((nodes) => ({ zone, hosts: nodes.map((node) => [node]) }));
   });
-  return machines.map((each, machine) => ({ machine, ...each }));
+  return withNames(machines, roles);
+}
+
+interface HostedMachine {
+  readonly zone: number;
+  readonly hosts: readonly (readonly PlacedNode[])[];
+}
+
+function withNames(
+  machines: readonly HostedMachine[],
+  roles: readonly RoleSize[],
+): readonly PlacedMachine[] {
+  return machines.map(({ zone, hosts: all }, machine) => {
+    const used = all.filter((host) => host.length > 0);
+    const hosts = used.map((host) => host.map((node) => nodeName(node, roles)));
+    return { machine, zone, nodes: hosts.flat(), ...(hosts.length > 1 && { hosts }) };
+  });
 }
 
 function placeInZone(local: readonly Peers[], cores: number): readonly Machine[] {
+  if (cores === 1) return local.flat(2).map((node) => [node]);
   const sets = sortedBy(local, (peers) => -peers.flat().length);
   // A large member can fill a machine that a larger group needs, so that order is tried too.
   const orders = [sets, sortedBy(sets, (peers) => -peers.length)];
   const spans = sets.map((peers) => peers.length * Math.ceil(at(peers, 0).length / cores));
   for (let count = Math.max(Math.ceil(sets.flat(2).length / cores), ...spans); ; count++) {
     for (const order of orders) {
-      const machines = Array.from({ length: count }, (): PlacedProcess[] => []);
+      const machines = Array.from({ length: count }, (): PlacedNode[] => []);
       const fits = order.every((peers) => placePeers(peers, machines, cores));
       if (fits) return machines.filter((machine) => machine.length > 0);
     }
@@ -100,7 +125,7 @@ function upTo(count: number): readonly number[] {
  * Gives each member one of the emptiest machines, and further ones if it needs them. Returns false
  * if the machines run out.
  */
-function placePeers(peers: Peers, machines: readonly PlacedProcess[][], cores: number): boolean {
+function placePeers(peers: Peers, machines: readonly PlacedNode[][], cores: number): boolean {
   const { role } = at(at(peers, 0), 0);
   const unused = sorted(
     machines.filter((machine) => machine.length < cores),
@@ -110,27 +135,94 @@ function placePeers(peers: Peers, machines: readonly PlacedProcess[][], cores: n
     ),
   ).slice();
   if (unused.length < peers.length) return false;
-  const firsts = leastRepeating(unused.splice(0, peers.length), peers);
-  return peers.every((processes, index) => {
-    let machine: PlacedProcess[] | undefined = at(firsts, index);
-    for (const process of processes) {
+  const firsts = leastRepeating(unused.splice(0, peers.length), peers, (machine) => machine);
+  return peers.every((nodes, index) => {
+    let machine: PlacedNode[] | undefined = at(firsts, index);
+    for (const node of nodes) {
       if (machine.length === cores) machine = unused.shift();
       if (machine === undefined) return false;
-      machine.push(process);
+      machine.push(node);
     }
     return true;
   });
+}
+
+/** Returns the fewest machines that keep the members of each role apart. */
+export function fewestMachines(roles: readonly RoleSize[], spares: Hardware['spares']): number {
+  return Math.max(...roles.map(({ origin, of }) => spares.get(origin) ?? of));
+}
+
+/** A placement in which nodes share hosts. */
+export interface SharedHosts {
+  readonly placement: readonly PlacedMachine[];
+  /** The summed cost of the busiest host's nodes, and the role of the most expensive of them. */
+  readonly cost: number;
+  readonly bottleneck: string;
+}
+
+/**
+ * Balances the nodes over the hosts of `count` machines, which must be at least `fewestMachines`.
+ * The most expensive members go first, each to the least loaded host that may take it (Graham's
+ * longest processing time rule). `costOf` gives the cost of one node of a role.
+ */
+export function shareHosts(
+  roles: readonly RoleSize[],
+  { cores, spares, zones = 1 }: Hardware,
+  count: number,
+  costOf: (role: string) => number,
+): SharedHosts {
+  const loadOf = (nodes: readonly PlacedNode[]): number =>
+    sum(nodes.map(({ role }) => costOf(role)));
+  const lightest = (hosts: readonly PlacedNode[][]) => at(sortedBy(hosts, loadOf), 0);
+  const machines = upTo(count).map((number) => ({
+    zone: number % zones,
+    hosts: upTo(cores).map((): PlacedNode[] => []),
+  }));
+  for (const peers of sortedBy(peersOf(roles, spares), (each) => -loadOf(at(each, 0)))) {
+    const byLoad = sortedBy(machines, ({ hosts }) => loadOf(lightest(hosts)));
+    const chosen = acrossZones(byLoad).slice(0, peers.length);
+    const rotated = leastRepeating(chosen, peers, ({ hosts }) => hosts.flat());
+    for (const [member, { hosts }] of rotated.entries()) {
+      for (const node of at(peers, member)) lightest(hosts).push(node);
+    }
+  }
+  const used = machines.filter(({ hosts }) => hosts.some((host) => host.length > 0));
+  const busiest = at(
+    sortedBy(
+      used.flatMap(({ hosts }) => hosts),
+      (host) => -loadOf(host),
+    ),
+    0,
+  );
+  const { role } = at(
+    sortedBy(busiest, (node) => -costOf(node.role)),
+    0,
+  );
+  return { placement: withNames(used, roles), cost: loadOf(busiest), bottleneck: role };
+}
+
+/** Puts the first machine of each zone before any second one, and so on. Otherwise keeps the order. */
+function acrossZones<M extends HostedMachine>(machines: readonly M[]): readonly M[] {
+  const byZone = [...groupBy(machines, ({ zone }) => zone).values()];
+  const ranks = new Map(
+    byZone.flatMap((local) => local.map((each, rank) => [each, rank] as const)),
+  );
+  return sortedBy(machines, (machine) => ranks.get(machine) ?? 0);
 }
 
 /**
  * Rotates the machines so that members with the same number in other groups are elsewhere. A log
  * tends to elect the same number in every group, so this spreads the leaders.
  */
-function leastRepeating<M extends Machine>(machines: readonly M[], peers: Peers): readonly M[] {
+function leastRepeating<M>(
+  machines: readonly M[],
+  peers: Peers,
+  nodesOn: (machine: M) => Machine,
+): readonly M[] {
   const rotations = machines.map((_, by) => [...machines.slice(by), ...machines.slice(0, by)]);
-  const repeats = (machine: Machine, index: number): number => {
+  const repeats = (machine: M, index: number): number => {
     const { role, member } = at(at(peers, index), 0);
-    return machine.filter((each) => each.role === role && each.member === member).length;
+    return nodesOn(machine).filter((each) => each.role === role && each.member === member).length;
   };
   return at(
     sortedBy(rotations, (rotation) => sum(rotation.map(repeats))),
@@ -144,26 +236,24 @@ export function findMisplaced(
   roles: readonly RoleSize[],
   { cores, spares, zones = 1 }: Hardware,
 ): string | null {
-  for (const [index, { machine, zone, nodes }] of machines.entries()) {
-    if (machine !== index) return `machine ${machine} stands where machine ${index} should`;
-    if (zone >= zones) return `machine ${machine} is in zone ${zone}, but the last is ${zones - 1}`;
-    if (nodes.length > cores)
-      return `machine ${machine} has more processes than its ${cores} cores`;
-  }
-  const name = (process: PlacedProcess): string => processName(process, roles);
+  const [malformed] = machines.flatMap(
+    (each, index) => whyMalformed(each, index, cores, zones) ?? [],
+  );
+  if (malformed !== undefined) return malformed;
+  const name = (node: PlacedNode): string => nodeName(node, roles);
   const machineOf = new Map(
     machines.flatMap(({ machine, nodes }) => nodes.map((each) => [each, machine] as const)),
   );
   for (const peers of peersOf(roles, spares)) {
-    const residents = new Map<number, PlacedProcess>();
-    for (const process of peers.flat()) {
-      const machine = machineOf.get(name(process));
-      if (machine === undefined) return `${name(process)} is on no machine`;
-      const other = residents.get(machine) ?? process;
-      if (other.member !== process.member) {
-        return `${name(other)} and ${name(process)} would fail together on machine ${machine}`;
+    const residents = new Map<number, PlacedNode>();
+    for (const node of peers.flat()) {
+      const machine = machineOf.get(name(node));
+      if (machine === undefined) return `${name(node)} is on no machine`;
+      const other = residents.get(machine) ?? node;
+      if (other.member !== node.member) {
+        return `${name(other)} and ${name(node)} would fail together on machine ${machine}`;
       }
-      residents.set(machine, process);
+      residents.set(machine, node);
     }
     for (const [zone, local] of groupBy(residents, ([machine]) => at(machines, machine).zone)) {
       const members = new Set(local.map(([, { member }]) => member));
@@ -171,20 +261,41 @@ export function findMisplaced(
       return `${local.map(([, each]) => name(each)).join(' and ')} would fail together in zone ${zone}`;
     }
   }
-  const isExact = machines.flatMap(({ nodes }) => nodes).length === processesOf(roles);
-  return isExact ? null : 'it lists a process twice, or one that the plan does not have';
+  const isExact = machines.flatMap(({ nodes }) => nodes).length === nodeCount(roles);
+  return isExact ? null : 'it lists a node twice, or one that the plan does not have';
 }
 
-/** Names a process as `role.group:member/partition`, without the numbers that are always 0. */
-function processName(process: PlacedProcess, roles: readonly RoleSize[]): string {
+function whyMalformed(
+  { machine, zone, nodes, hosts = [nodes] }: PlacedMachine,
+  index: number,
+  cores: number,
+  zones: number,
+): string | null {
+  if (machine !== index) return `machine ${machine} stands where machine ${index} should`;
+  if (zone >= zones) return `machine ${machine} is in zone ${zone}, but the last is ${zones - 1}`;
+  if (hosts.length > cores)
+    return `machine ${machine} has more hosts than its ${counted(cores, 'core')}`;
+  if (hosts.some((host) => host.length === 0))
+    return `machine ${machine} has a host without a node`;
+  const isSame = hosts.flat().toSorted().join() === nodes.toSorted().join();
+  return isSame ? null : `the \`hosts\` of machine ${machine} do not hold exactly its \`nodes\``;
+}
+
+/** Returns the role in the name of a node. */
+export function roleOfNode(name: string): string {
+  return name.replace(/[.:/].*/, '');
+}
+
+/** Names a node as `role.group:member/partition`, without the numbers that are always 0. */
+function nodeName(node: PlacedNode, roles: readonly RoleSize[]): string {
   const {
     groups = 1,
     of = 1,
     numbered = of > 1,
     instances = 1,
-  } = roles.find(({ name }) => name === process.role) ?? {};
-  const group = groups > 1 ? `.${process.group}` : '';
-  const member = numbered ? `:${process.member}` : '';
-  const partition = instances > 1 ? `/${process.partition}` : '';
-  return process.role + group + member + partition;
+  } = roles.find(({ name }) => name === node.role) ?? {};
+  const group = groups > 1 ? `.${node.group}` : '';
+  const member = numbered ? `:${node.member}` : '';
+  const partition = instances > 1 ? `/${node.partition}` : '';
+  return node.role + group + member + partition;
 }

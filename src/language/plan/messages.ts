@@ -64,7 +64,7 @@ type CodecMessages = {
     readonly expected: string;
   };
   readonly PL0108: { readonly file: string; readonly problem: string };
-  readonly PL0109: { readonly file: string; readonly problem: string };
+  readonly PL0109: { readonly file: string; readonly problem: string; readonly fewest: number };
 };
 
 const regenerateHelp = 'regenerate the plan: `optimize PROGRAM --out plan.json`';
@@ -133,10 +133,12 @@ export const codecMessages: Messages<CodecMessages> = defineMessages<CodecMessag
   },
   PL0109: {
     title: 'a placement that does not fit its plan',
-    remedy: 'Optimize the program again, and do not edit the plan.',
-    render: ({ file, problem }) => ({
+    remedy: 'Correct the placement, or optimize the program again.',
+    render: ({ file, problem, fewest }) => ({
       message: `${file}: \`plan.placement\` is wrong: ${problem}`,
-      help: [regenerateHelp],
+      help: [
+        `correct it, or optimize the program again; \`--machines ${fewest}\` gives the smallest placement that keeps all members apart`,
+      ],
     }),
   },
 });

@@ -10,7 +10,23 @@ import type {
   LogStatus,
   PlanDocument,
 } from './document.ts';
-import { processesOf } from './machines.ts';
+import { nodeCount, sharesHosts } from './machines.ts';
+
+/** Returns false if the plan is the original, with a host for each node. */
+export function isChanged({ trace, plan }: Pick<PlanDocument, 'trace' | 'plan'>): boolean {
+  return trace.length > 0 || sharesHosts(plan);
+}
+
+/** Says how many nodes share how many hosts, or returns null if each has its own. */
+export function sharingText({ plan }: PlanDocument): string | null {
+  if (!sharesHosts(plan)) return null;
+  return `${nodeCount(plan.roles)} nodes share ${counted(plan.processes ?? 0, 'host')}`;
+}
+
+/** Returns the placement, unless it only gives each node a machine and so binds no scheduler. */
+export function bindingPlacement({ plan, cost }: PlanDocument): PlanDocument['plan']['placement'] {
+  return cost.cores !== undefined || sharesHosts(plan) ? plan.placement : undefined;
+}
 
 /** States the predicted value of the objective. For `machines`, that is the throughput. */
 export function gainText({ original, plan, cost }: PlanDocument): string {
@@ -149,7 +165,7 @@ export function whyUnchanged(document: PlanDocument): string | null {
     return 'The program meets the requirements as it is.';
   }
   const hasSessions = document.plan.channels.some(({ name }) => name === sessionChannelNames.open);
-  const isAlone = processesOf(original.roles) === 1 && !document.plan.groups?.length;
+  const isAlone = nodeCount(original.roles) === 1 && !document.plan.groups?.length;
   if (hasSessions && isAlone && blocked.length === 0 && cost.objective === 'throughput') {
     return 'A role with sessions is partitioned only over a log. Pass `--tolerate 1`, or `--tolerate 0` for one replica.';
   }

@@ -15,7 +15,6 @@ import type { Keys } from '../ir/partition-key.ts';
 import { hasWildcard } from '../ir/pattern.ts';
 import type { Channel, Invariant, Program } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
-import { membersOf } from '../ir/size.ts';
 import { INT, type Type } from '../ir/type.ts';
 import { typeOf } from '../ir/typing.ts';
 import type { ServiceParts } from './design.ts';
@@ -62,14 +61,9 @@ export function addBatchedLog(
   const packed: Type = { kind: 'string', packs: layout.type };
   const payload: Type = { kind: 'tuple', items: [INT, INT, INT, INT, packed, INT] };
   const group = addLog(expansion, log, { role, payload, isQualified });
-  // Embedded batchers last as long as the entry role, without which the log stops too.
-  const room = design.embedsBatchers ? membersOf(expansion.program, group.entry) : Infinity;
-  const batchersMin = Math.min(group.tolerated + 1, room);
-  const batchers = design.embedsBatchers
-    ? null
-    : expansion.addParameter(camelCase(role, 'batchers'), batchersMin);
+  const batchersMin = group.tolerated + 1;
+  const batchers = expansion.addParameter(camelCase(role, 'batchers'), batchersMin);
   const groups = design.keys && expansion.addParameter(camelCase(role, 'groups'), 2);
-  const entrySize = expansion.role(group.entry).size ?? int(1);
   const { leader, ...logPorts } = group.hostPorts;
   const name = expansion.instantiate(template, {
     existing: {
@@ -83,7 +77,7 @@ export function addBatchedLog(
       isQualified && each === 'batcher' ? camelCase(role, each) : options.hint(each),
     types: { Command: layout.type },
     constants: {
-      batchers: batchers === null ? entrySize : { kind: 'parameter', name: batchers },
+      batchers: { kind: 'parameter', name: batchers },
       queues: int(design.reads === undefined ? 1 : 2),
       ...(!design.isBatched && { batchSize: int(0) }),
     },

@@ -8,8 +8,8 @@ export interface ServiceParts {
   /** The roles that clients address, and that the batchers address. */
   readonly batcher: string;
   readonly entry: string;
-  /** The parameters that hold the numbers of batchers and groups, if the optimizer may choose them. */
-  readonly batchers: string | null;
+  /** The parameters that hold the numbers of batchers and groups. The latter is null for one group. */
+  readonly batchers: string;
   readonly groups: string | null;
   /** The fewest batchers, of which one outlasts the log. */
   readonly batchersMin: number;

@@ -18,7 +18,6 @@ import { lowerDefaults, splitSums } from './aggregates.ts';
 import { type Bucketing, type BucketOptions, Buckets, type bucketTemplates } from './buckets.ts';
 import type { ServiceParts } from './design.ts';
 import { declaredNames, Expansion, type Module } from './expansion.ts';
-import { type Fusion, possibleFusions, withFusion } from './fusion.ts';
 import { addRejection, addSpecificationGate, canFaultInHost } from './limits.ts';
 import { addLoopback } from './loopback.ts';
 import { addSessions } from './once.ts';
@@ -59,9 +58,6 @@ export interface Expanded {
   readonly declarations: ReadonlyMap<string, Span>;
   /** One entry for each role that has batchers. */
   readonly services: readonly ServiceParts[];
-  readonly fusions: readonly Fusion[];
-  /** The program before the fusions. `services` names its roles. */
-  readonly unfused: Program;
   readonly movable: readonly MovableRole[];
 }
 
@@ -164,7 +160,7 @@ export function expand(
     ({ log, ...role }): Role => (log === undefined ? role : { ...role, sequential: true }),
   );
   expansion.program = { ...expansion.program, roles, lemmas: [] };
-  return finishExpansion(expansion, design);
+  return finishExpansion(expansion);
 }
 
 /** The replica paces the role, so the process may take several inputs in a tick. */
@@ -190,8 +186,8 @@ function startExpansion(written: Program, { logs, templates }: Library): Expansi
   return expansion;
 }
 
-/** Simplifies the program, and fuses the roles that the design names. */
-export function finishExpansion(expansion: Expansion, design: Design = {}): Expanded {
+/** Simplifies the program, and numbers its clauses. */
+export function finishExpansion(expansion: Expansion): Expanded {
   const { spans, standIns, tolerated, addressed, carriers, services } = expansion;
   const { replicas, sessions, templateParameters } = expansion;
   const display = {
@@ -204,18 +200,10 @@ export function finishExpansion(expansion: Expansion, design: Design = {}): Expa
     templateParameters,
   };
   const simplified: Program = { ...withoutCapture(simplify(expansion)), display };
-  const batchers = services
-    .filter(({ role }) => designOf(design, role)?.embedsBatchers)
-    .map(({ entry, batcher }) => ({ host: entry, part: batcher }));
-  const logRoles = expansion.logRoles.filter(({ host }) => designOf(design, host)?.isFused);
-  const claim = (hint: string): string => expansion.claim(hint);
-  const { fusions, unfused } = possibleFusions(simplified, [...batchers, ...logRoles], claim);
   return {
-    ...numbered(fusions.reduce(withFusion, unfused), spans),
-    unfused: numbered(unfused, spans).program,
+    ...numbered(simplified, spans),
     declarations: spans,
     services,
-    fusions,
     movable: expansion.movable,
   };
 }

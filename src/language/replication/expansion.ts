@@ -14,7 +14,6 @@ import type { Display, Program, Role } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import type { Column, Type } from '../ir/type.ts';
 import type { ServiceParts } from './design.ts';
-import type { Fusion } from './fusion.ts';
 import {
   type ClauseMap,
   mapClause,
@@ -79,8 +78,6 @@ export class Expansion {
   readonly spent: Map<string, string> = new Map();
   readonly movable: MovableRole[] = [];
   readonly services: ServiceParts[] = [];
-  /** The roles of each log other than its host. */
-  readonly logRoles: Fusion[] = [];
   readonly faultTests: FaultTest[] = [];
   readonly #taken: Set<string>;
   readonly #parameters: ReadonlySet<string>;

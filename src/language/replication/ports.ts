@@ -83,8 +83,6 @@ export function addLog(
   // A role that has lost all its members, or a quorum of them, stops the log whatever `f` says.
   const spares = namesOf(log.program.roles).map((each) => spareMembers(log.program, each));
   expansion.tolerated.push([role, Math.min(tolerated, ...spares)]);
-  const others = namesOf(log.program.roles).filter((each) => each !== log.host);
-  expansion.logRoles.push(...others.map((each) => ({ host: role, part: name(each) })));
   return {
     tolerated,
     entry: name(log.entry),

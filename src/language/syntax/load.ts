@@ -18,7 +18,6 @@ import type { Bucketing } from '../replication/buckets.ts';
 import { contractProgram } from '../replication/contract.ts';
 import { type Expanded, expand, type Library } from '../replication/expand.ts';
 import type { Module } from '../replication/expansion.ts';
-import { findMissingFusion } from '../replication/fusion.ts';
 import type { Log } from '../replication/ports.ts';
 import { whyRepliesStray } from '../replication/stray-replies.ts';
 import type { LogItem } from './ast.ts';
@@ -165,7 +164,7 @@ export function contractOf(
 }
 
 /** A program whose replicated roles are expanded by a design. */
-export type Designed = Checked & Pick<Expanded, 'services' | 'fusions' | 'unfused'>;
+export type Designed = Checked & Pick<Expanded, 'services'>;
 
 /** Returns the expansion of a design with the numbers of batchers and groups that `plan` has. */
 export function withCountsOf(plan: Program, { program, services }: Designed): Program {
@@ -193,9 +192,7 @@ export function withDesign(checked: Checked, design: Design): Result<Designed, s
     if (stray !== null) return err(stray);
   }
   const expanded = expand(written, library, { replicates: true, design });
-  const { services, fusions, unfused } = expanded;
-  const missing = findMissingFusion(design, expanded);
-  if (missing !== null) return err(missing);
+  const { services } = expanded;
   const unrouted = services.find(({ routes }) => [...routes.values()].includes(null));
   if (unrouted !== undefined) {
     return err(`\`${unrouted.role}\` needs a generated delay, whose expiry has no key`);
@@ -203,7 +200,7 @@ export function withDesign(checked: Checked, design: Design): Result<Designed, s
   const program = { ...expanded.program, name: checked.program.name, written };
   validateProgram(program);
   const spans = spansAfter(expanded, writtenSpans);
-  return ok({ ...checked, program, services, fusions, unfused, spans });
+  return ok({ ...checked, program, services, spans });
 }
 
 /** Expands the program of one group of a managed deployment. The library needs `bucketTemplates`. */

@@ -32,9 +32,9 @@ export function findDifferentPart(one: Program, other: Program): string | null {
   return [...left.keys(), ...right.keys()].find((key) => left.get(key) !== right.get(key)) ?? null;
 }
 
-/** Drops what links an expansion to the program as written. The printed text does not hold it. */
+/** Drops what the printed text does not hold: the hosts, and the links to the program as written. */
 export function printedPartOf(program: Program): Program {
-  const { written: _, groups: __, display: ___, codePlaces: ____, ...printed } = program;
+  const { written: _, groups: _g, display: _d, codePlaces: _c, hosts: _h, ...printed } = program;
   return printed;
 }
 

@@ -89,10 +89,9 @@ export function documentOf(
   const original = baselines[0] ?? uncut;
   const refinements = traceOf(extracted, saturated);
   // Without a refinement, the plan is exactly the program that the last pass produced.
-  const plan =
-    refinements.length === 0
-      ? { ...uncut, program: { ...base, lemmas: [] } }
-      : lowerForest(extracted.forest);
+  const chosen =
+    refinements.length > 0 || extracted.forest.shared ? lowerForest(extracted.forest) : uncut;
+  const plan = refinements.length === 0 ? { ...chosen, program: { ...base, lemmas: [] } } : chosen;
   const design = serviceSteps.at(-1)?.design ?? {};
   const changes = [
     ...serviceSteps.map(designChange),
@@ -228,7 +227,7 @@ function summaryOfPlan(plan: LoweredPlan): DeploymentSummary {
   return summarize(deploymentOf(plan), describeChannels(plan.base, plan.program));
 }
 
-function deploymentOf({ program, forecast, by, leaves }: LoweredPlan): Deployment {
+function deploymentOf({ program, forecast, by, leaves, placement }: LoweredPlan): Deployment {
   const predicted = new Map(forecast.roles.map((each) => [each.role, each]));
   const roles = describeRoles(program).map((role): PlanRole => {
     const { name, origin, ...facts } = role;
@@ -245,7 +244,14 @@ function deploymentOf({ program, forecast, by, leaves }: LoweredPlan): Deploymen
   });
   const traffic = trafficOf(program, leaves);
   const { machines, prediction } = forecast;
-  return { machines, roles, predicted: prediction, traffic, processes: machines };
+  return {
+    machines,
+    roles,
+    predicted: prediction,
+    traffic,
+    processes: machines,
+    ...(placement && { placement }),
+  };
 }
 
 function messageCounts({
@@ -266,6 +272,8 @@ interface LoweredPlan {
   readonly leaves: ReadonlyMap<string, PlacedLeaf>;
   /** The program before any refinement. */
   readonly base: Program;
+  /** Present if nodes share hosts. */
+  readonly placement: Deployment['placement'];
 }
 
 /**
@@ -281,7 +289,7 @@ function lowerForest(forest: PlanForest): LoweredPlan {
   const forecast = predictForest(forest);
   const inOrder = forest.trees.flatMap(leavesOfTree);
   const leaves = new Map(roles.map((role, index) => [role, at(inOrder, index)]));
-  return { program, forecast, roles, by, leaves, base };
+  return { program, forecast, roles, by, leaves, base, placement: forest.shared?.placement };
 }
 
 function lowerBaseline(measured: Measured, { model, chosen }: PlanTable): LoweredPlan {

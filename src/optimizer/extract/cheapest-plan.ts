@@ -9,8 +9,8 @@
  * that suffice. Every term of `TreeCost` is the sum over the two sides of a cut, so the best plans
  * of a class consist of the best plans of its children.
  *
- * Broadcasts to all processes, shared components and co-location would couple components. A rule
- * that introduces one of them needs a different extraction.
+ * Broadcasts to all processes and shared components would couple components. A rule that introduces
+ * one of them needs a different extraction. So does co-location, which `shared-hosts.ts` adds.
  */
 
 import { at } from '../../base/assert.ts';
@@ -25,6 +25,7 @@ import {
 } from '../../base/order.ts';
 import { bestTrees, bestTreesByClass, type TreeCosts } from '../../egraph/extract/best-trees.ts';
 import type { ClassId } from '../../egraph/ids.ts';
+import type { SharedHosts } from '../../language/plan/machines.ts';
 import { type Cut, type Leaf, type PlanTable, periodOf, type RoleTable } from './plan-table.ts';
 
 /** The plan of one role: a binary tree of cuts, whose leaves are components with process counts. */
@@ -71,9 +72,12 @@ export interface Choice {
 export interface PlanForest {
   readonly table: PlanTable;
   readonly trees: readonly PlanTree[];
+  /** The number of hosts. */
   readonly machines: number;
-  /** Picoseconds per command on the busiest process of all. */
+  /** Picoseconds per command on the busiest host of all. */
   readonly period: number;
+  /** Absent if each node has a host of its own. */
+  readonly shared?: SharedHosts;
 }
 
 /** The most processes per member that are considered for one component. */

@@ -15,8 +15,14 @@ import { searchByLatencyTimeSliced } from './latency.ts';
 import { originalForest } from './place.ts';
 import type { PlanTable } from './plan-table.ts';
 import { predictForest } from './predict.ts';
-import { cheapestOfEach, cheapestPlan } from './service-counts.ts';
-import { fastestWithin, paretoFrontTimeSliced, type Sweep, sweep } from './throughput.ts';
+import {
+  cheapestOfEach,
+  cheapestPlan,
+  fastestWithin,
+  paretoFrontTimeSliced,
+  type Sweep,
+  sweep,
+} from './throughput.ts';
 
 export interface ExtractRequest {
   readonly objective: Objective;
@@ -54,7 +60,7 @@ export interface Extracted {
   readonly runnerUp: PlanForest | null;
   /**
    * True if the plan is optimal in the searched space. The dynamic program always is (see
-   * `cheapest-plan.ts`), and the latency search is unless it was cut off.
+   * `cheapest-plan.ts`), and the latency search is unless it was cut off. Shared hosts need not be.
    */
   readonly optimal: boolean;
   /** True if the best plan would be another one without the limit on latency. */
@@ -108,7 +114,7 @@ export function* extractPlan(
     forest,
     reached: best !== undefined,
     runnerUp: second ?? null,
-    optimal,
+    optimal: optimal && forest.shared === undefined,
     latencyBinds,
   };
 }
@@ -214,7 +220,7 @@ function rankByThroughput({
   if (best === null) return [];
   const margin = 1 + toleranceOf(request.model, request.machinesMax);
   const smallestNear = ({ period }: PlanForest): PlanForest => {
-    // A fused plan is smaller than the original, but that is no reason to accept a slower one.
+    // A plan with shared hosts is smaller than the original, but that is no reason to accept a slower one.
     const slowest = Math.min(period * margin, period <= original ? original : Infinity);
     const machines = cheapestPlan(tables, slowest)?.machines ?? machinesMax;
     return fastestWithin(periodSweep, machines) ?? best;

@@ -3,11 +3,6 @@
 import { counted } from '../../base/counted.ts';
 import { defineMessages, type Messages } from '../../base/diagnostic.ts';
 
-interface Configuration {
-  readonly machines: number;
-  readonly cores: number;
-}
-
 type Table = {
   readonly CM0001: { readonly file: string; readonly problem: string };
   readonly CM0002: { readonly file: string; readonly found: string; readonly expected: string };
@@ -22,15 +17,10 @@ type Table = {
   readonly CM0006: { readonly program: string; readonly model: string };
   readonly CM0007: {
     readonly program: string;
-    readonly given: Configuration;
-    readonly zones: number;
-    readonly processes: number;
+    readonly machines: number;
     /** The role with the most members. */
-    readonly widest: { readonly role: string; readonly members: number };
-    /** The fewest machines, but not fewer than were given, and the cores that they need. */
-    readonly fewest: Configuration;
-    /** The machines that are needed with the given cores. */
-    readonly withSameCores: number;
+    readonly role: string;
+    readonly members: number;
   };
   readonly CM0008: {
     readonly zones: number;
@@ -91,23 +81,12 @@ export const costModelMessages: Messages<Table> = defineMessages<Table>()({
     }),
   },
   CM0007: {
-    title: 'too few machines or cores for a program',
-    remedy: 'Raise `--machines` or `--cores` to the values in the message.',
-    render: ({ program, given, zones, processes, widest, fewest, withSameCores }) => {
-      const cause =
-        given.machines < widest.members
-          ? `the ${widest.members} members of \`${widest.role}\` must not share a machine`
-          : `it has ${processes} processes${zones > 1 ? ` in ${zones} zones` : ''}, and each needs a core`;
-      const flags = (machines: number, cores: number): string =>
-        `\`--machines ${machines}${cores > 1 ? ` --cores ${cores}` : ''}\``;
-      const more = withSameCores > fewest.machines ? [flags(withSameCores, given.cores)] : [];
-      return {
-        message: `\`${program}\` does not fit on ${counted(given.machines, 'machine')} with ${counted(given.cores, 'core')}: ${cause}`,
-        help: [
-          `it needs at least ${[flags(fewest.machines, fewest.cores), ...more].join(', or ')}`,
-        ],
-      };
-    },
+    title: 'too few machines for a program',
+    remedy: 'Raise `--machines` to the value in the message.',
+    render: ({ program, machines, role, members }) => ({
+      message: `\`${program}\` does not fit on ${counted(machines, 'machine')}: the ${members} members of \`${role}\` must not share a machine`,
+      help: [`it needs at least \`--machines ${members}\``],
+    }),
   },
   CM0008: {
     title: 'no plan survives the loss of a zone',

@@ -1,6 +1,6 @@
 /**
- * Plans for machines with several cores. Extraction gives each process a machine of its
- * own, so its "machines" are cores. This module translates the request, and then the result.
+ * Plans for whole machines. Extraction counts hosts, so its "machines" are cores. This module
+ * translates the request, and then the result.
  */
 
 import { defined } from '../../base/assert.ts';
@@ -15,7 +15,7 @@ import type {
   UncheckedPlan,
 } from '../../language/plan/document.ts';
 import { lowerPlacement } from '../../language/plan/lower.ts';
-import { type Hardware, placeOnMachines, processesOf } from '../../language/plan/machines.ts';
+import { type Hardware, placeOnMachines } from '../../language/plan/machines.ts';
 import { explainRunnerUp } from '../../language/plan/runner-up.ts';
 import { type Subject, survivalOf } from '../../language/plan/survival.ts';
 import type { PlanForest } from './cheapest-plan.ts';
@@ -49,33 +49,12 @@ export function machineLimit(
   return isCapped(request) ? machineCap(request, needed) : null;
 }
 
-/** Returns CM0007 if the smallest form of a program does not fit, and otherwise null. */
-export function findShortage(
-  program: Program,
-  machines: number,
-  { cores, zones }: Layout,
-): Diagnostic | null {
-  const roles = describeRoles(program);
-  const processes = processesOf(roles);
-  const machinesWith = (count: number): number =>
-    placeOnMachines(roles, { cores: count, zones, spares: new Map() }).length;
-  if (machinesWith(cores) <= machines) return null;
-  const widest = defined(
-    sortedBy(roles, ({ of }) => -of)[0],
-    'a program that needs machines has a role',
-  );
-  const fewest = Math.max(machines, machinesWith(processes));
-  let enough = Math.ceil(processes / fewest);
-  while (machinesWith(enough) > fewest) enough += 1;
-  return costModelMessages.report('CM0007', undefined, {
-    program: program.name,
-    given: { machines, cores },
-    zones,
-    processes,
-    widest: { role: widest.origin, members: widest.of },
-    fewest: { machines: fewest, cores: enough },
-    withSameCores: machinesWith(cores),
-  });
+/** Returns CM0007 if no placement on this many machines keeps all members apart, and otherwise null. */
+export function findShortage(program: Program, machines: number): Diagnostic | null {
+  const [widest] = sortedBy(describeRoles(program), ({ of }) => -of);
+  if (widest === undefined || widest.of <= machines) return null;
+  const parameters = { program: program.name, machines, role: widest.origin, members: widest.of };
+  return costModelMessages.report('CM0007', undefined, parameters);
 }
 
 /** Returns CM0008 if the program would not survive the loss of a zone, and otherwise null. */
@@ -88,8 +67,9 @@ export function findZoneShortage(checked: Subject, zones: number): Diagnostic | 
 }
 
 /** Returns the number of whole machines that a plan needs. */
-export function machinesFor(forest: PlanForest, hardware: Hardware | null): number {
-  if (hardware === null || hardware.cores === 1) return forest.machines;
+export function machinesFor(forest: PlanForest, hardware: Hardware): number {
+  if (hardware.cores === 1) return forest.machines;
+  if (forest.shared !== undefined) return forest.shared.placement.length;
   const { placement } = placeForest(forest.table, forest);
   const { program } = lowerPlacement(forest.table.searched.base, placement);
   return placeOnMachines(describeRoles(program), hardware).length;
@@ -100,10 +80,10 @@ export function* extractFitting(
   tables: readonly PlanTable[],
   given: Measured,
   request: ExtractRequest,
-  cluster: Cluster | null,
+  cluster: Cluster,
 ): TimeSliced<Extracted> {
   const fits = (forest: PlanForest): boolean =>
-    cluster?.machines == null || machinesFor(forest, cluster) <= cluster.machines;
+    cluster.machines === null || machinesFor(forest, cluster) <= cluster.machines;
   let found = yield* extractPlan(tables, given, request);
   while (found.reached && !fits(found.forest)) {
     const smaller = { ...request, machinesMax: found.forest.machines - 1 };
@@ -113,11 +93,24 @@ export function* extractFitting(
   return found;
 }
 
-/** Restates all machine counts and prices of a document, and adds the placement of its plan. */
+/** Adds the placements of the original and the plan, unless they have one. */
+export function withPlacements(document: UncheckedPlan, hardware: Hardware): UncheckedPlan {
+  const placed = <D extends DeploymentSummary>(deployment: D): D => ({
+    ...deployment,
+    placement: placementOf(deployment, hardware),
+  });
+  return { ...document, original: placed(document.original), plan: placed(document.plan) };
+}
+
+function placementOf({ placement, roles }: DeploymentSummary, hardware: Hardware) {
+  return placement ?? placeOnMachines(roles, hardware);
+}
+
+/** Restates all machine counts and prices of a document for machines with several cores. */
 export function onCluster(document: UncheckedPlan, cluster: Cluster): UncheckedPlan {
   const { cores } = cluster;
   const placed = <D extends DeploymentSummary>(deployment: D): D => {
-    const machines = placeOnMachines(deployment.roles, cluster).length;
+    const machines = placementOf(deployment, cluster).length;
     const { predicted } = deployment;
     if (predicted.dollarsPerHour === undefined) return { ...deployment, machines };
     // The cost model prices one core, and idle cores are paid too.
@@ -154,8 +147,8 @@ export function onCluster(document: UncheckedPlan, cluster: Cluster): UncheckedP
   return {
     ...document,
     cost,
-    original: { ...original, placement: placeOnMachines(original.roles, cluster) },
-    plan: { ...plan, placement: placeOnMachines(plan.roles, cluster) },
+    original,
+    plan,
     ...(second && { runnerUp: { ...second, lost: explainRunnerUp(plan, second, cost) } }),
     frontier: sortedBy(
       points.filter((point) => !isDominated(point)),

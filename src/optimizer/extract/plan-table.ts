@@ -11,6 +11,7 @@ import type { TimeSliced } from '../../base/time-slice.ts';
 import type { ClassId, NodeId } from '../../egraph/ids.ts';
 import type { Channel, Program } from '../../language/ir/program.ts';
 import { groupsOf, membersOf, partitionsOf } from '../../language/ir/size.ts';
+import type { Hardware } from '../../language/plan/machines.ts';
 import type { ComponentView } from '../rewrite/component-view.ts';
 import type { Forward, Policy } from '../rewrite/language.ts';
 import type { PlanNode } from '../rewrite/space.ts';
@@ -119,6 +120,8 @@ export interface PlanTable {
   /** The numbers that are still open, and those that `withCounts` has fixed. */
   readonly counts: readonly Count[];
   readonly chosen: Counts;
+  /** Present if nodes may share the hosts of such machines. */
+  readonly sharedOn?: Hardware;
 }
 
 /** Builds the plan table, with one plan class per time slice. */

@@ -41,7 +41,8 @@ export function predict(measured: Measured, model: CostModel): Forecast {
     return { role, microseconds: timeOf(work, model.work) + functionTime };
   });
   // The path was measured in this program, so it needs no extra hops.
-  return forecast({ program, times, path: profile.path, model, senderOf: () => null });
+  const machines = machinesOf(program);
+  return forecast({ program, times, path: profile.path, model, senderOf: () => null, machines });
 }
 
 /** Like `predict`, but returns CM0006 if the program has zero cost under the model. */
@@ -73,7 +74,11 @@ export function predictForest(forest: PlanForest): Forecast {
     const clause = path?.senders[index - 1];
     return clause === undefined ? null : (roleOfClause.get(clause) ?? null);
   };
-  return forecast({ program, times, path, model, senderOf });
+  const host = forest.shared && {
+    role: forest.shared.bottleneck,
+    microseconds: forest.period / 1e6,
+  };
+  return forecast({ program, times, path, model, senderOf, machines: forest.machines, host });
 }
 
 type RoleTime = Omit<RolePrediction, 'utilization'>;
@@ -84,11 +89,21 @@ interface ForecastInput {
   readonly path: CriticalPath | null;
   readonly model: CostModel;
   readonly senderOf: (index: number) => string | null;
+  readonly machines: number;
+  /** The busiest host, if it runs several nodes. */
+  readonly host?: RoleTime | undefined;
 }
 
-function forecast({ program, times, path, model, senderOf }: ForecastInput): Forecast {
-  const machines = machinesOf(program);
-  const [busiest] = sortedBy(times, ({ microseconds }) => -microseconds);
+function forecast({
+  program,
+  times,
+  path,
+  model,
+  senderOf,
+  machines,
+  host,
+}: ForecastInput): Forecast {
+  const busiest = host ?? sortedBy(times, ({ microseconds }) => -microseconds)[0];
   const microseconds = busiest?.microseconds ?? 0;
   const timeOfRole = new Map(times.map((each) => [each.role, each.microseconds]));
   const lookups = { timeOf: (role: string) => timeOfRole.get(role) ?? 0, senderOf };

@@ -8,12 +8,12 @@ import type { PlanForest } from './cheapest-plan.ts';
 import { type Extracted, latencyOf, PICOSECONDS_PER_SECOND } from './extract.ts';
 import { type Cluster, machinesFor } from './on-machines.ts';
 import type { PlanTable } from './plan-table.ts';
-import { cheapestOfEach } from './service-counts.ts';
+import { cheapestOfEach } from './throughput.ts';
 
 /** The tables of all variants, and the machines on which their plans are placed. */
 export interface Choices {
   readonly tables: readonly PlanTable[];
-  readonly cluster: Cluster | null;
+  readonly cluster: Cluster;
 }
 
 /** Commands per second, milliseconds, and whole machines. */
@@ -21,7 +21,7 @@ type Limits = Readonly<Record<'target' | 'latency' | 'machines', number>>;
 
 export function assess(choices: Choices, extracted: Extracted, isReplicated: boolean): Assessment {
   const { request, isCapped, machinesMax, reached } = extracted;
-  const machines = choices.cluster?.machines ?? (isCapped ? machinesMax : Infinity);
+  const machines = choices.cluster.machines ?? (isCapped ? machinesMax : Infinity);
   const limits = { target: request.target ?? 0, latency: request.latencyMs ?? Infinity, machines };
   if (!reached) return { binds: [], relax: relaxations(choices, limits) };
   const binds = binding(choices, limits, extracted);
@@ -46,8 +46,7 @@ function binding(
   const binds: Requirement[] = latencyBinds ? ['latency'] : [];
   const smaller = { ...limits, target: 0, machines: machines - 1 };
   if (limits.target > 0 && plansWithin(choices, smaller).length > 0) binds.push('target');
-  if (cluster !== null && machinesFor(forest, { ...cluster, zones: 1 }) < machines)
-    binds.push('zones');
+  if (machinesFor(forest, { ...cluster, zones: 1 }) < machines) binds.push('zones');
   const maximizes = request.objective === 'throughput' && limits.target === 0;
   const isTooLarge = (each: PlanForest): boolean =>
     each.machines > machinesMax && latencyOf(each) <= limits.latency;
@@ -62,7 +61,7 @@ function plansWithin(
 ): readonly PlanForest[] {
   // The first test spares the placement of huge plans.
   return cheapestOfEach(tables, PICOSECONDS_PER_SECOND / target)
-    .filter((each) => each.machines <= machines * (cluster?.cores ?? 1))
+    .filter((each) => each.machines <= machines * cluster.cores)
     .filter((each) => machines === Infinity || machinesFor(each, cluster) <= machines)
     .filter((each) => latency === Infinity || latencyOf(each) <= latency);
 }

@@ -9,31 +9,14 @@
 import { at, defined } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
 import { memoized } from '../../base/memoized.ts';
-import { by, inOrder, sorted } from '../../base/order.ts';
 import { withParameters } from '../../language/ir/constant.ts';
 import { familyOf } from '../../language/ir/size.ts';
-import { bestOfRole, cheapestForest, type PlanForest, processesMax } from './cheapest-plan.ts';
+import { bestOfRole, processesMax } from './cheapest-plan.ts';
 import type { Count, Counts } from './count.ts';
 import { leavesOf, type PlanTable, periodOf, type RoleTable } from './plan-table.ts';
 
-/** Returns the cheapest plan of any table that meets `period`. Ties go to the earlier table. */
-export function cheapestPlan(tables: readonly PlanTable[], period: number): PlanForest | null {
-  return cheapestOfEach(tables, period)[0] ?? null;
-}
-
-/** Returns the cheapest plan of each table that has one for `period`, best first. */
-export function cheapestOfEach(
-  tables: readonly PlanTable[],
-  period: number,
-): readonly PlanForest[] {
-  const found = tables.flatMap((table) => {
-    const counts = cheapestCounts(table, period);
-    return (counts && cheapestForest(withCounts(table, counts), period)) ?? [];
-  });
-  return sorted(found, inOrder<PlanForest>(by(({ machines }) => machines)));
-}
-
-function cheapestCounts(table: PlanTable, period: number): Counts | null {
+/** Returns the cheapest numbers with which every node meets `period`, or null if there are none. */
+export function cheapestCounts(table: PlanTable, period: number): Counts | null {
   const counts: Record<string, number> = {};
   for (const count of table.counts) {
     const value = cheapestValue(rolesOf(table, count), count, period);

@@ -2,7 +2,6 @@
 
 import { at } from '../../base/assert.ts';
 import type { Program } from '../../language/ir/program.ts';
-import { roleNamed } from '../../language/ir/schema.ts';
 import type { PlacedForward } from '../../language/plan/placement.ts';
 import type { Argument, Witness } from '../../proof/certify/witness.ts';
 import { inferredAbout } from '../rewrite/inferred.ts';
@@ -11,11 +10,7 @@ import type { Application } from '../rewrite/saturate.ts';
 
 /** Returns the witness of a whole-program pass. */
 export function passWitness({ rule, match }: PassStep): Witness {
-  // A component that a pass removes now runs in the role that it belongs to.
-  const fused = match.before.roles.flatMap(({ name, of }) =>
-    of !== null && roleNamed(match.after, name) === undefined ? [[name, [of]] as const] : [],
-  );
-  return { subject: null, roles: Object.fromEntries(fused), argument: rule.witness(match) };
+  return { subject: null, roles: {}, argument: rule.witness(match) };
 }
 
 /**

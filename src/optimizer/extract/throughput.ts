@@ -3,14 +3,36 @@
  *
  * The cheapest plan changes only at periods where some component needs another process. The machine
  * count does not increase with the period, so binary search over these breakpoints finds the exact
- * optimum.
+ * optimum. Plans with shared hosts compete too, but those are packed greedily.
  */
 
-import { compareNumbers, sorted } from '../../base/order.ts';
+import { compareNumbers, sorted, sortedBy } from '../../base/order.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
-import type { PlanForest } from './cheapest-plan.ts';
+import { cheapestForest, type PlanForest } from './cheapest-plan.ts';
 import type { PlanTable } from './plan-table.ts';
-import { breakpointsOf, cheapestPlan } from './service-counts.ts';
+import { breakpointsOf, cheapestCounts, withCounts } from './service-counts.ts';
+import { cheapestShared, sharedPeriods } from './shared-hosts.ts';
+
+/** Returns the cheapest plan of any table that meets `period`. */
+export function cheapestPlan(tables: readonly PlanTable[], period: number): PlanForest | null {
+  return cheapestOfEach(tables, period)[0] ?? null;
+}
+
+/**
+ * Returns each table's cheapest plans for `period`, with and without shared hosts, best first. Ties go
+ * to the plans without, and then to the earlier table.
+ */
+export function cheapestOfEach(
+  tables: readonly PlanTable[],
+  period: number,
+): readonly PlanForest[] {
+  const apart = tables.flatMap((table) => {
+    const counts = cheapestCounts(table, period);
+    return (counts && cheapestForest(withCounts(table, counts), period)) ?? [];
+  });
+  const shared = tables.flatMap((table) => cheapestShared(table, period) ?? []);
+  return sortedBy([...apart, ...shared], ({ machines }) => machines);
+}
 
 /** The cheapest plan at each breakpoint, computed lazily and cached. */
 export interface Sweep {
@@ -22,7 +44,12 @@ export interface Sweep {
 
 /** Collects the breakpoints of all process counts that fit in `machinesMax` machines. */
 export function sweep(tables: readonly PlanTable[], machinesMax: number): Sweep {
-  const found = new Set(tables.flatMap((table) => breakpointsOf(table, machinesMax)));
+  const found = new Set(
+    tables.flatMap((table) => [
+      ...breakpointsOf(table, machinesMax),
+      ...sharedPeriods(table, machinesMax),
+    ]),
+  );
   const periods = sorted(found, compareNumbers);
   const cache = new Map<number, PlanForest | null>();
   const at = (index: number): PlanForest | null => {

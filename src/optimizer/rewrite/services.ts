@@ -5,11 +5,9 @@
  * ```
  * program  program(service...)
  * service  replicated(log, role) | partitioned<keys>(log, role)
- *          | embedded(log, role)                one log, whose processes also run its batchers
  * log      log<name> | batched<name> | marked<reads>(log)
  * role     role<name> | keyed<keys>(role)       the role, with keys by which it can be partitioned
  *          | reading<reads>(role)               the role, with requests that change no state
- *          | fused<name>                        the role, whose processes also run roles of its log
  * ```
  *
  * A term of the root is a design. Its expansion is a flat program, which `saturate.ts` searches.
@@ -46,8 +44,6 @@ export interface ServiceRuleDefinition {
   readonly keys?: Pick<RefinementRule, 'choose' | 'where' | 'witness'>;
   /** True if the pattern needs the role's reads. */
   readonly needsReads?: true;
-  /** The roles that the rule moves into the processes of another. */
-  readonly fuses?: 'batchers' | 'log roles';
 }
 
 export interface ServiceRule extends ServiceRuleDefinition {
@@ -67,9 +63,7 @@ export interface ServiceTerm {
   readonly isBatched: boolean;
   readonly keys: Keys | null;
   readonly reads: readonly string[] | null;
-  readonly embedsBatchers: boolean;
-  readonly isFused: boolean;
-  /** The e-nodes of the service, of its log, and of a fused role. */
+  /** The e-nodes of the service and of its log. */
   readonly nodes: readonly NodeId[];
 }
 
@@ -138,23 +132,14 @@ function operatorOf({ rewrite: { left, right } }: ServiceRule): string {
 function termsOf(egraph: EGraph<ServicePayload>, id: ClassId, role: string): ServiceTerm[] {
   const oldestFirst = (of: ClassId) => egraph.nodesOf(of).toSorted((a, b) => a - b);
   return oldestFirst(id).flatMap((service) => {
-    const { op: layout, payload, children } = egraph.node(service);
-    const embedsBatchers = layout === 'embedded';
+    const { payload, children } = egraph.node(service);
     const keys = typeof payload === 'object' && !isNames(payload) ? payload : null;
-    const fusions = egraph
-      .nodesOf(at(children, 1))
-      .filter((node) => egraph.node(node).op === 'fused');
-    const terms = oldestFirst(at(children, 0)).map((log): ServiceTerm => {
+    return oldestFirst(at(children, 0)).map((log): ServiceTerm => {
       const { op, payload: names, children: inner } = egraph.node(log);
       const batched = inner.flatMap((each) => oldestFirst(each).slice(-1));
       const reads = isNames(names) ? names : null;
-      const nodes = [service, log, ...batched];
-      return { role, isBatched: op !== 'log', keys, reads, embedsBatchers, isFused: false, nodes };
+      return { role, isBatched: op !== 'log', keys, reads, nodes: [service, log, ...batched] };
     });
-    const fused = fusions.flatMap((node) =>
-      terms.map((term) => ({ ...term, isFused: true, nodes: [...term.nodes, node] })),
-    );
-    return [...terms, ...fused].filter(({ isBatched }) => isBatched || !embedsBatchers);
   });
 }
 
@@ -169,7 +154,6 @@ export function keysText(written: Program, role: string, keys: Keys): string {
 /** Says what an e-node of a service stands for, as `operator: details`. */
 export function serviceText({ egraph, written }: ServiceSpace, id: NodeId): string {
   const { op, payload, children } = egraph.node(id);
-  if (op === 'embedded') return `${op}: one log, whose processes also run its batchers`;
   if (payload === undefined) return op === 'replicated' ? `${op}: one log for all commands` : op;
   if (typeof payload === 'string') return `${op}: ${payload}`;
   if (isNames(payload)) return `${op}: the reads ${payload.join(', ')}`;

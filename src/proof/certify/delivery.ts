@@ -38,7 +38,7 @@ export function hidesRepeats(program: Program, { flags, to }: Channel): boolean 
  * Checks that the original can match a plan that sends two equal messages as one. It must lose one
  * of them, or receive both in one batch.
  */
-export function checkMerging(program: Program, { name, flags, to }: Channel): void {
+function checkMerging(program: Program, { name, flags, to }: Channel): void {
   demand(
     flags.lossy || roleNamed(program, to)?.sequential !== true,
     `equal \`${name}\` messages may merge, but \`${to}\` takes each in a tick of its own`,

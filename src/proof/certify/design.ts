@@ -12,7 +12,6 @@ import type { Keys } from '../../language/ir/partition-key.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { onceChannels } from '../../language/ir/schema.ts';
 import { membersOf } from '../../language/ir/size.ts';
-import { withFusion } from '../../language/replication/fusion.ts';
 import {
   type Checked,
   type Designed,
@@ -24,7 +23,7 @@ import type { Solver } from '../smt/solver.ts';
 import { claimBatching } from './batching.ts';
 import { Proof, type StepCertificate, withoutChecks } from './proof.ts';
 import { claimReadsKeepState } from './reads.ts';
-import { certifyFusion, certifyGroups } from './step.ts';
+import { certifyGroups } from './step.ts';
 import type { Witness } from './witness.ts';
 
 /** Decides whether `after` implements the original by the design. */
@@ -37,16 +36,13 @@ export async function certifyDesign(
 ): Promise<StepCertificate> {
   const designed = withDesign(original, design);
   if (designed.kind === 'err') return withoutChecks('failed', designed.error);
-  const { fusions, unfused: program } = designed.value;
-  const unfused =
-    fusions.length === 0 ? after : withCountsOf(after, { ...designed.value, program });
-  const problem = findDifference(designed.value, after, unfused);
+  const problem = findDifference(designed.value, after);
   if (problem !== null) return withoutChecks('failed', problem);
   const proof = new Proof();
   const others: Promise<StepCertificate>[] = [];
   for (const parts of designed.value.services) {
-    claimBatching(proof, unfused, parts);
-    if (parts.reads.length > 0) claimReadsKeepState(proof, unfused, parts);
+    claimBatching(proof, after, parts);
+    if (parts.reads.length > 0) claimReadsKeepState(proof, after, parts);
     const keys = designOf(design, parts.role)?.keys;
     if (keys == null) continue;
     proof.assume(`a retry of a request to \`${parts.role}\` repeats the request's key`);
@@ -58,22 +54,15 @@ export async function certifyDesign(
     }
     others.push(certifyKeys(original.written, parts.role, keys, solver, signal));
   }
-  let before = unfused;
-  for (const fusion of fusions) {
-    const next = fusion === fusions.at(-1) ? after : withFusion(before, fusion);
-    proof.assume(`\`${fusion.part}\` and \`${fusion.host}\` may fail together, member by member`);
-    others.push(certifyFusion(before, next, fusion, solver, signal));
-    before = next;
-  }
   return combined(await Promise.all([proof.discharge('design', solver, signal), ...others]));
 }
 
 /** Says how a program differs from the expansion, apart from its numbers of batchers and groups. */
-function findDifference(designed: Designed, after: Program, unfused: Program): string | null {
+function findDifference(designed: Designed, after: Program): string | null {
   const part = findDifferentPart(withCountsOf(after, designed), after);
   if (part !== null) return `it differs from the expansion of its design in the ${part}`;
   const scarce = designed.services.find(
-    (each) => membersOf(unfused, each.batcher) < each.batchersMin,
+    (each) => membersOf(after, each.batcher) < each.batchersMin,
   );
   return scarce ? `\`${scarce.batcher}\` has too few members to outlast its log` : null;
 }

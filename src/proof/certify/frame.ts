@@ -29,19 +29,13 @@ export function checkFrame(step: Step, accounted: Accounted): void {
   for (const role of after.roles) {
     demand(images.has(role), `the role \`${role.name}\` has no origin`);
   }
-  const owners = new Map<Role, string>();
+  const replacing = new Set<Role>();
   for (const role of before.roles) {
     const isAccounted = accounted.roles.includes(role.name);
     for (const image of imagesOf(step, role)) {
       checkMembers(step, role, image, accounted);
-      const other = owners.get(image);
-      const isFused =
-        other !== undefined &&
-        other !== role.name &&
-        isAccounted &&
-        accounted.roles.includes(other);
-      demand(other === undefined || isFused, `\`${image.name}\` replaces two roles`);
-      owners.set(image, role.name);
+      demand(!replacing.has(image), `\`${image.name}\` replaces two roles`);
+      replacing.add(image);
     }
     if (role.sequential) checkSequential(step, role, accounted);
     if (!isAccounted) checkUnchanged(step, role, accounted);
@@ -114,11 +108,7 @@ function checkRelationsInUse(step: Step): void {
   }
   const added = after.roles.flatMap((image) => {
     const origins = before.roles.filter((role) => imagesOf(step, role).includes(image));
-    // Fusion turns a channel into a relation.
-    const isOld = (name: string): boolean =>
-      origins.some(
-        (role) => usesRelation(role, name) || channelNamed(before, name)?.to === role.name,
-      );
+    const isOld = (name: string): boolean => origins.some((role) => usesRelation(role, name));
     return image.relations.filter(({ name }) => usesRelation(image, name) && !isOld(name));
   });
   const channels = after.channels.filter(({ name }) => channelNamed(before, name) === undefined);
@@ -181,7 +171,6 @@ const sameBatches: readonly Argument['kind'][] = [
   'partition',
   'relay',
   'tail',
-  'fusion',
 ];
 
 /** The original can match a run of the plan only if it never needs two inputs in one tick. */

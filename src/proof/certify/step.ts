@@ -7,16 +7,12 @@
 import { match } from 'ts-pattern';
 import { InvariantError } from '../../base/assert.ts';
 import { memoized } from '../../base/memoized.ts';
-import { changeRole } from '../../language/ir/edit.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { baseRole } from '../../language/ir/schema.ts';
-import { membersOf } from '../../language/ir/size.ts';
-import type { Fusion } from '../../language/replication/fusion.ts';
 import type { Solver } from '../smt/solver.ts';
 import { withInheritedDependencies } from './dependencies.ts';
 import { relay, tail } from './forwarding.ts';
 import { checkFrame } from './frame.ts';
-import { fusion } from './fusion.ts';
 import { InferredPremises } from './inferred.ts';
 import { lagging } from './lagging.ts';
 import { ownMessagesStay } from './own-messages.ts';
@@ -37,34 +33,7 @@ export function certifyStep(
   solver: Solver,
   signal?: AbortSignal,
 ): Promise<StepCertificate> {
-  return certify({ before, after, witness }, argue, solver, signal);
-}
-
-/**
- * Decides whether `after` refines `before`, if the members of the two roles with the same number
- * fail together. No witness can ask for this, because only a design may assume it.
- */
-export async function certifyFusion(
-  apart: Program,
-  after: Program,
-  { host, part }: Fusion,
-  solver: Solver,
-  signal?: AbortSignal,
-): Promise<StepCertificate> {
-  if (membersOf(apart, host) !== membersOf(apart, part)) {
-    return withoutChecks(
-      'failed',
-      `\`${part}\` and \`${host}\` differ in their numbers of members`,
-    );
-  }
-  const before = changeRole(apart, part, (role) => ({ ...role, of: host }));
-  const witness: Witness = {
-    subject: null,
-    roles: { [part]: [host] },
-    argument: { kind: 'fusion' },
-  };
-  const ofTwoMembers = (step: Step): Accounted => fusion(step, host, part);
-  return certify({ before, after, witness, isOfDesign: true }, ofTwoMembers, solver, signal);
+  return certify({ before, after, witness }, solver, signal);
 }
 
 /** Like `certifyStep`, for the partitioning of a sequential role into the groups of a design. */
@@ -73,12 +42,11 @@ export function certifyGroups(
   solver: Solver,
   signal?: AbortSignal,
 ): Promise<StepCertificate> {
-  return certify({ ...step, isOfDesign: true }, argue, solver, signal);
+  return certify({ ...step, isOfDesign: true }, solver, signal);
 }
 
 async function certify(
   claimed: Omit<Step, 'proof' | 'inferred'>,
-  account: (step: Step) => Accounted,
   solver: Solver,
   signal?: AbortSignal,
 ): Promise<StepCertificate> {
@@ -90,7 +58,7 @@ async function certify(
     const premises = witness.inferred && new InferredPremises(original, witness.inferred);
     const inferred: Step['inferred'] = (tick) => premises?.about(tick) ?? [];
     const step: Step = { ...claimed, before: original, after: plan, proof, inferred };
-    checkFrame(step, account(step));
+    checkFrame(step, argue(step));
     return await proof.discharge(witness.argument.kind, solver, signal);
   } catch (error) {
     if (error instanceof Mismatch) return withoutChecks('failed', error.message);
@@ -120,7 +88,7 @@ function argue(step: Step): Accounted {
     .with({ kind: 'none' }, () => {
       throw new NotCovered('the certificate checker has no argument for this rule');
     })
-    .with({ kind: 'design' }, { kind: 'fusion' }, () => {
+    .with({ kind: 'design' }, () => {
       throw new Mismatch('a design needs the text of the original');
     })
     .with({ kind: 'equivalent' }, () => ({ roles: [], channels: [] }))

@@ -170,8 +170,6 @@ export type Argument =
   | { readonly kind: 'tail' }
   | { readonly kind: 'lagging' }
   | SlowPath
-  /** Two roles run side by side. Only the checker of designs uses this, and no document has it. */
-  | { readonly kind: 'fusion' }
   | ProtocolWitness
   | Replicated
   | { readonly kind: 'partition'; readonly keys: Keys };

@@ -93,7 +93,7 @@ export interface Deployment {
 interface Predicted {
   readonly roles: readonly { readonly name: string; readonly utilization?: number }[];
   readonly predicted: { readonly throughput: number };
-  readonly placement?: readonly PlacedMachine[];
+  readonly placement?: readonly PlacedMachine[] | undefined;
 }
 
 /** Kubernetes appends 11 characters to the name of a StatefulSet, and allows 63 in all. */
@@ -109,7 +109,7 @@ export function dnsLabel(name: string, lengthMax: number = 20): string {
 }
 
 export function describeDeployment(
-  { plan }: { readonly plan: Predicted },
+  plan: Predicted,
   topology: Topology,
   options: Omit<Deployment, 'topology' | 'groups' | 'placement' | 'gateway'>,
 ): Deployment {

@@ -7,7 +7,6 @@ import type { Program } from '../../language/ir/program.ts';
 import {
   arrowsOf,
   type ChangeKind,
-  changedRole,
   changeMarks,
   roleChanges,
 } from '../../language/plan/changes.ts';
@@ -50,13 +49,13 @@ export function diagramOf(document: PlanDocument, original: Program, plan: Progr
   const clients = original.roles.filter((role) => role.external).map((role) => role.name);
   const introduced = document.plan.channels.filter((channel) => channel.introduced);
   const introducedNames = new Set(introduced.map((channel) => channel.name));
-  const changes = new Map(roleChanges(document).map((each) => [changedRole(each).name, each.kind]));
+  const changes = new Map(roleChanges(document).map((each) => [each.role.name, each.kind]));
   return {
     title: document.program.name,
     sides: [
       sideOf('original', document.original, channelsOf(original, introducedNames), {
         clients,
-        kindOf: (name) => (changes.get(name) === 'removed' ? 'removed' : 'kept'),
+        kindOf: () => 'kept',
         hasMarks: false,
       }),
       sideOf('plan', document.plan, channelsOf(plan, introducedNames), {
@@ -103,7 +102,7 @@ function sideOf(
   const rate = (predicted.throughput / 1000).toFixed(1);
   const nodes = roles.map((role): DiagramNode => {
     const kind = kindOf(role.name);
-    const mark = hasMarks || kind === 'removed' ? `${changeMarks[kind]} ` : '';
+    const mark = hasMarks ? `${changeMarks[kind]} ` : '';
     const isBusiest = role.name === predicted.bottleneck;
     return {
       id: `${id}.${role.name}`,

@@ -8,7 +8,6 @@ import type { Diagram, DiagramEdge, DiagramNode, DiagramSide, NodeKind } from '.
 const fills: Readonly<Record<NodeKind, { readonly fill: string; readonly line: string }>> = {
   new: { fill: '#d5f0dc', line: '#1a7f37' },
   changed: { fill: '#fff3c4', line: '#9a6700' },
-  removed: { fill: '#ffe1de', line: '#cf222e' },
   kept: { fill: '#f6f8fa', line: '#57606a' },
   client: { fill: '#ffffff', line: '#8c959f' },
 };

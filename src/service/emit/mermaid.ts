@@ -5,7 +5,6 @@ import type { Diagram, DiagramEdge, DiagramNode, DiagramSide } from './diagram.t
 const classes = [
   'classDef new fill:#d5f0dc,stroke:#1a7f37,stroke-width:2px,color:#1f2328',
   'classDef changed fill:#fff3c4,stroke:#9a6700,stroke-width:2px,color:#1f2328',
-  'classDef removed fill:#ffe1de,stroke:#cf222e,color:#1f2328',
   'classDef kept fill:#f6f8fa,stroke:#57606a,color:#1f2328',
   'classDef client fill:#ffffff,stroke:#8c959f,stroke-dasharray:4 3,color:#1f2328',
 ];

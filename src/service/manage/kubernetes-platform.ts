@@ -162,7 +162,7 @@ export function describeGroup(
   // No node is predicted to take longer than the bottleneck.
   const roles = topology.program.roles.map((role) => ({ name: role.name, utilization: 1 }));
   const plan = { roles, predicted: { throughput: settings.capacity } };
-  return describeDeployment({ plan }, topology, {
+  return describeDeployment(plan, topology, {
     ...settings,
     name,
     partOf: settings.name,

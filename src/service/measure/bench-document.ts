@@ -1,10 +1,12 @@
 /** The result of `bench` as a `compart/bench@1` document, from which its report is made too. */
 
 import { at } from '../../base/assert.ts';
+import { sum } from '../../base/collections.ts';
 import { grouped } from '../../base/counted.ts';
 import { timeOf } from '../../language/plan/describe.ts';
 import type { Deployment, PlanDocument, Prediction } from '../../language/plan/document.ts';
-import { processesOf } from '../../language/plan/machines.ts';
+import { hostsOf, nodeCount, roleOfNode } from '../../language/plan/machines.ts';
+import { isChanged } from '../../language/plan/wording.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import type { CapacityRun } from './capacity.ts';
 import type { Comparison, Measured } from './comparison.ts';
@@ -66,14 +68,15 @@ export function benchDocument(
   }: DeploymentOptions & Pick<BenchDocument, 'engine'> & { readonly cores: number },
 ): BenchDocument {
   const predicted = plan.plan.predicted.throughput / plan.original.predicted.throughput;
-  const capacityPerProcess =
-    (ratio.capacity * processesOf(plan.original.roles)) / processesOf(plan.plan.roles);
+  const original = sideOf(plan.original, sides.original, at(trials, 0).history);
+  const optimized = sideOf(plan.plan, sides.optimized, at(trials, 1).history);
+  const capacityPerProcess = (ratio.capacity * original.processes) / optimized.processes;
   const groups = Math.max(1, ...(plan.plan.groups ?? []).map(({ count }) => count));
   const perGroup = groups > 1 && { capacityPerGroup: ratio.capacity / groups };
   return {
     schema: 'compart/bench@1',
     // Whatever the rounds show, a program is as fast as itself.
-    verdict: plan.trace.length === 0 ? 'same' : verdict,
+    verdict: isChanged(plan) ? verdict : 'same',
     ratio: { ...ratio, predicted, capacityPerProcess, ...perGroup },
     groups,
     program: plan.program.name,
@@ -85,8 +88,8 @@ export function benchDocument(
     batching,
     durability,
     seed,
-    original: sideOf(plan.original, sides.original, at(trials, 0).history),
-    optimized: sideOf(plan.plan, sides.optimized, at(trials, 1).history),
+    original,
+    optimized,
     measured: { cores, share, obstacles, notes },
   };
 }
@@ -96,13 +99,19 @@ function sideOf(
   measured: Measured,
   history: HistoryVerdict | null,
 ): BenchSide {
-  const { machines, predicted, roles } = deployment;
-  const times = roles
-    .filter(({ utilization }) => utilization !== undefined)
-    .map((role) => [role.name, timeOf(deployment, role)] as const);
+  const { machines, predicted, roles, placement = [], processes = nodeCount(roles) } = deployment;
+  const priced = roles.filter(({ utilization }) => utilization !== undefined);
+  const own = new Map(priced.map((role) => [role.name, timeOf(deployment, role)]));
+  const hosts = hostsOf(placement).map((nodes) => nodes.map(roleOfNode));
+  const times = Array.from(own, ([name, time]) => {
+    const sums = hosts
+      .filter((host) => host.includes(name))
+      .map((host) => sum(host.map((role) => own.get(role) ?? 0)));
+    return [name, Math.max(time, ...sums)] as const;
+  });
   return {
     machines,
-    processes: processesOf(roles),
+    processes,
     predicted: { ...predicted, roles: Object.fromEntries(times) },
     measured,
     ...(history === null ? {} : { history }),
@@ -110,11 +119,19 @@ function sideOf(
 }
 
 /** States the ratio of the capacities with its confidence interval. */
-export function verdictSentence({ program, ratio, rewrites }: BenchDocument): string {
+export function verdictSentence({
+  program,
+  ratio,
+  rewrites,
+  original,
+  optimized,
+}: BenchDocument): string {
   const [low, high] = (ratio.interval ?? []).map((bound) => bound.toFixed(2));
   const interval = low === undefined ? '' : ` (95 % interval ${low} to ${high})`;
   const subject =
-    rewrites === 0 ? `${program} is unchanged; its copy serves` : `The plan of ${program} serves`;
+    rewrites === 0 && optimized.processes === original.processes
+      ? `${program} is unchanged; its copy serves`
+      : `The plan of ${program} serves`;
   return `${subject} ${ratio.capacity.toFixed(2)}x the original's commands${interval}.`;
 }
 

@@ -411,8 +411,8 @@ function retryPolicyOf(program: Program, timeFactor: number): RetryPolicy {
  * Returns the factor by which processes that compete for the cores are slowed at worst. Without
  * slower timers, they would suspect each other.
  */
-function crowdingOf({ supervisor }: SystemUnderTest, cores: number): number {
-  return Math.max(1, (supervisor.nodes.length + 1) / cores);
+function crowdingOf({ program }: SystemUnderTest, cores: number): number {
+  return Math.max(1, ((program.hosts?.length ?? machinesOf(program)) + 1) / cores);
 }
 
 /**

@@ -168,7 +168,9 @@ function summarize(trial: Trial, share: number): Measured {
     ...(latency === null ? {} : { latencyMs: { p50: latency.p50, p99: latency.p99 } }),
     bottleneck: busiest.role,
     saturation: Math.min(1, median(windows.map(({ busiestCores }) => busiestCores)) / share),
-    cpuMsPerCommand: sum(nodes.map(({ cpuMsPerCommand }) => cpuMsPerCommand)),
+    cpuMsPerCommand: sum(
+      nodes.filter(({ name, host }) => name === host).map((each) => each.cpuMsPerCommand),
+    ),
     nodes,
     sweep: trial.sweep.filter(({ commands }) => commands > 0).map(pointOf),
     rounds,

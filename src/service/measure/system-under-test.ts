@@ -1,5 +1,6 @@
 /** A system under test: the processes of one program, together with their own load generator. */
 import type { Program } from '../../language/ir/program.ts';
+import { colocate, HostPool } from '../runtime/supervisor/colocation.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import type { NodeView } from '../runtime/supervisor/state.ts';
 import { Supervisor } from '../runtime/supervisor/supervisor.ts';
@@ -38,7 +39,10 @@ export async function startSystem(
   const { deployment, clients, retryPolicy, records, signal } = options;
   let supervisor: Supervisor;
   try {
-    supervisor = new Supervisor(program, deployment);
+    const hostOf = program.hosts
+      ? new HostPool(deployment).place(colocate(program))
+      : deployment.hostOf;
+    supervisor = new Supervisor(program, { ...deployment, hostOf });
   } catch (thrown) {
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
     return `cannot use ${deployment.folder}: ${reason}`;

@@ -11,7 +11,9 @@ export interface NodeMetrics {
   readonly role: string;
   readonly member: number;
   readonly part: number;
-  /** User and system CPU time of the process. */
+  /** The name of the first node of its process. */
+  readonly host: string;
+  /** User and system CPU time of the whole process. */
   readonly cpuMsPerCommand: number;
   /** Messages received and sent, including those from and to clients. */
   readonly messagesPerCommand: number;
@@ -118,8 +120,16 @@ function windowMetrics(first: Snapshot, last: Snapshot, clients: number): Window
   const throughput = (1000 * commands) / ms;
   const rateOf = (at: number, of: (status: ProcessStatus) => number): number =>
     perSecond(first.nodes[at]?.status ?? null, last.nodes[at]?.status ?? null, of);
-  const cores = last.nodes.map((_, at) => rateOf(at, ({ cpuUs }) => cpuUs / 1e6));
-  const nodes = last.nodes.map(({ identity: { name, role, member, part }, status }, at) => {
+  const hostOf = ({ pid }: NodeView): NodeView =>
+    defined(
+      last.nodes.find((each) => each.pid === pid),
+      'the node itself is there',
+    );
+  const cores = last.nodes.flatMap((node, at) =>
+    hostOf(node) === node ? [rateOf(at, ({ cpuUs }) => cpuUs / 1e6)] : [],
+  );
+  const nodes = last.nodes.map((node, at) => {
+    const { name, role, member, part } = node.identity;
     const perCommand = (of: (status: ProcessStatus) => number): number =>
       commands === 0 ? 0 : rateOf(at, of) / throughput;
     return {
@@ -127,11 +137,12 @@ function windowMetrics(first: Snapshot, last: Snapshot, clients: number): Window
       role,
       member,
       part,
+      host: hostOf(node).identity.name,
       cpuMsPerCommand: perCommand(({ cpuUs }) => cpuUs / 1000),
       messagesPerCommand: perCommand(messagesOf),
       batchesPerCommand: perCommand(({ counters }) => counters.batches),
       flushesPerCommand: perCommand(({ counters }) => counters.flushes),
-      residentBytes: status?.residentBytes ?? 0,
+      residentBytes: node.status?.residentBytes ?? 0,
     };
   });
   return {

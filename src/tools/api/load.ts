@@ -10,6 +10,7 @@ import { machinesOf } from '../../language/ir/size.ts';
 import type { SourceTypes } from '../../language/ir/type.ts';
 import { checkDocument, type PlanUse } from '../../language/plan/check-document.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
+import { hostsOf, sharesHosts } from '../../language/plan/machines.ts';
 import { codecMessages } from '../../language/plan/messages.ts';
 import {
   type Checked,
@@ -107,7 +108,11 @@ export function loadPlan(
     return err({ diagnostics: [problem], source: null });
   }
   const { written, display } = base.value.program;
-  const program = { ...plan.value.program, ...(written && display && { written, display }) };
+  const program = {
+    ...plan.value.program,
+    ...(written && display && { written, display }),
+    ...(sharesHosts(document.plan) && { hosts: hostsOf(document.plan.placement ?? []) }),
+  };
   const programs = { original: original.value.program, base: base.value.program, plan: program };
   const spares = new Map(base.value.services.map((each) => [each.batcher, each.batchersMin]));
   const problems = checkDocument(document, { ...programs, spares }, file, use);
@@ -123,8 +128,7 @@ function baseOf(
   { design }: PlanDocument,
   plan: Program,
 ): Result<Designed, string> {
-  if (design === undefined)
-    return ok({ ...original, services: [], fusions: [], unfused: original.program });
+  if (design === undefined) return ok({ ...original, services: [] });
   const designed = withDesign(original, design);
   if (designed.kind === 'err') return designed;
   return ok({ ...designed.value, program: withCountsOf(plan, designed.value) });

@@ -8,7 +8,7 @@ import { printClause } from '../../language/ir/print/clause.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { channelNamed } from '../../language/ir/schema.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
-import { processesOf } from '../../language/plan/machines.ts';
+import { nodeCount } from '../../language/plan/machines.ts';
 import { sourceClause } from '../../language/plan/source-clause.ts';
 import { sidesOf } from '../../language/plan/step-summary.ts';
 import type { Checked } from '../../language/syntax/load.ts';
@@ -39,16 +39,14 @@ export function changeTexts(
 
 function processTexts(document: PlanDocument, index: number): readonly string[] {
   const { before, after } = sidesOf(document, index);
-  const sizes = new Map(before?.roles.map((role) => [role.name, processesOf([role])]));
+  const sizes = new Map(before?.roles.map((role) => [role.name, nodeCount([role])]));
   const roles = after?.roles ?? [];
-  const resized = roles.flatMap((role) => {
-    const [old, now] = [sizes.get(role.name), processesOf([role])];
+  return roles.flatMap((role) => {
+    const [old, now] = [sizes.get(role.name), nodeCount([role])];
     const processes = counted(now, 'process', 'processes');
     if (old === undefined) return `\`${role.name}\` is a new role with ${processes}`;
     return old === now ? [] : `\`${role.name}\` goes from ${old} to ${processes}`;
   });
-  const fused = [...sizes.keys()].filter((name) => roles.every((role) => role.name !== name));
-  return [...resized, ...fused.map((name) => `\`${name}\` no longer has processes of its own`)];
 }
 
 interface PlacedClause {

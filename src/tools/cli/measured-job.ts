@@ -8,8 +8,8 @@ import { sortedBy } from '../../base/order.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Program } from '../../language/ir/program.ts';
 import type { MeasuredPlan, PlanDocument } from '../../language/plan/document.ts';
-import { isWithinLimit, originalFits } from '../../language/plan/wording.ts';
-import { usableRules } from '../../optimizer/optimize.ts';
+import { isChanged, isWithinLimit, originalFits } from '../../language/plan/wording.ts';
+import { savesMachines } from '../../optimizer/optimize.ts';
 import { historyText } from '../../service/measure/bench-document.ts';
 import {
   type CapacityRun,
@@ -97,9 +97,14 @@ async function keepingOriginal(
   job: Job,
   first: JobResult,
 ): Promise<Result<JobResult, Failure>> {
-  const { trace, search, declined } = first.document;
-  if (trace.length === 0) return ok(first);
-  const unchanged = await runJob(context, text, { ...job, rules: [], serviceRules: [] });
+  const { search, declined } = first.document;
+  if (!isChanged(first.document)) return ok(first);
+  const unchanged = await runJob(context, text, {
+    ...job,
+    rules: [],
+    serviceRules: [],
+    sharesHosts: false,
+  });
   if (unchanged.kind === 'err') return unchanged;
   // The advice of a search without rules would be wrong, and that of `first` is about its plan.
   const document = { ...unchanged.value.document, search, declined, blocked: [], diagnoses: [] };
@@ -119,18 +124,21 @@ async function candidatesOf(
   job: Job,
   first: JobResult,
 ): Promise<Result<readonly JobResult[], Failure>> {
-  const candidates = first.document.trace.length > 0 ? [first] : [];
+  const candidates = isChanged(first.document) ? [first] : [];
   // A plan whose gain is within the model's error is a candidate too.
   const model = { ...job.model, tolerance: 0 };
-  // The limits below only select a point of the front, so they must not allow further rules.
-  const serviceRules = usableRules(job);
+  // The limits below only select a point of the front, so they must not let nodes share hosts.
+  const sharesHosts = savesMachines(job);
   for (const machinesMax of otherSizes(first.document, plansMax - candidates.length)) {
-    const other = await runJob(context, text, { ...job, model, serviceRules, machinesMax });
+    const other = await runJob(context, text, { ...job, model, sharesHosts, machinesMax });
     if (other.kind === 'err') return other;
     const { document, interrupted } = other.value;
     if (interrupted !== null) return ok([...candidates, other.value]);
-    const isNew = candidates.every((each) => each.document.ir !== document.ir);
-    if (isNew && document.trace.length > 0) candidates.push(other.value);
+    const isNew = candidates.every(
+      ({ document: { ir, plan } }) =>
+        ir !== document.ir || plan.processes !== document.plan.processes,
+    );
+    if (isNew && isChanged(document)) candidates.push(other.value);
   }
   return ok(candidates);
 }

@@ -4,23 +4,20 @@ import { expect, test } from 'vitest';
 import { arrowsOf, countChanges, roleChanges } from '../../../src/language/plan/changes.ts';
 import { samplePlan } from '../../support/sample-plan.ts';
 
-test('roles are new, changed, kept or removed', () => {
+test('roles are new, changed or kept', () => {
   const changes = roleChanges(samplePlan);
-  expect(
-    changes.map((each) => [each.kind, each.kind === 'removed' ? each.before.name : each.role.name]),
-  ).toEqual([
+  expect(changes.map((each) => [each.kind, each.role.name])).toEqual([
     ['changed', 'server'],
     ['new', 'worker'],
     ['changed', 'store'],
     ['kept', 'log'],
-    ['removed', 'old'],
   ]);
   expect(changes[0]).toMatchObject({
     removedClauses: ['c@d(x) :~ a(x)'],
     addedClauses: ['f@me(x) :~ a(x)'],
   });
   expect(changes[2]).toMatchObject({ removedClauses: [], addedClauses: [] });
-  expect(countChanges(changes)).toEqual({ new: 1, changed: 2, removed: 1, kept: 1 });
+  expect(countChanges(changes)).toEqual({ new: 1, changed: 2, kept: 1 });
 });
 
 test('channels between the same two roles are one arrow', () => {

@@ -1,13 +1,18 @@
-/** Processes are placed on few machines, and the loss of one costs each group at most one member. */
+/** Nodes are placed on few machines, and the loss of one costs each group at most one member. */
 
 import { expect, test } from 'vitest';
+import { sum } from '../../../src/base/collections.ts';
 import { Prng } from '../../../src/base/prng.ts';
 import type { PlacedMachine } from '../../../src/language/plan/document.ts';
 import {
+  fewestMachines,
   findMisplaced,
+  hostsOf,
+  nodeCount,
   placeOnMachines,
-  processesOf,
   type RoleSize,
+  roleOfNode,
+  shareHosts,
 } from '../../../src/language/plan/machines.ts';
 
 function role(name: string, of: number, more: Partial<RoleSize> = {}): RoleSize {
@@ -64,7 +69,7 @@ test('no machine holds two members of a group, for random plans (seed 0)', () =>
     });
     const hardware = { cores: upTo(12), spares, zones: upTo(4) };
     const machines = placeOnMachines(roles, hardware);
-    expect(new Set(machines.flatMap(({ nodes }) => nodes)).size).toBe(processesOf(roles));
+    expect(new Set(machines.flatMap(({ nodes }) => nodes)).size).toBe(nodeCount(roles));
     for (const { nodes } of machines) {
       expect(nodes.length).toBeLessThanOrEqual(hardware.cores);
       const members = nodes.map((each) => each.replace(/^(.)2/, '$1').replace(/\/.*/, ''));
@@ -73,6 +78,32 @@ test('no machine holds two members of a group, for random plans (seed 0)', () =>
     }
     expect(findMisplaced(machines, roles, hardware)).toBeNull();
   }
+});
+
+test('shared hosts keep members apart, and report their busiest, for random plans (seed 0)', () => {
+  const prng = Prng.fromSeed(0);
+  const upTo = (most: number): number => 1 + prng.below(most);
+  for (let run = 0; run < 300; run++) {
+    const roles = ['a', 'b', 'c'].flatMap((origin) => {
+      const base = role(origin, upTo(5), { groups: upTo(3) });
+      return [base, { ...base, name: `${origin}2`, instances: upTo(3) }].slice(0, upTo(2));
+    });
+    const costs = new Map(roles.map(({ name }) => [name, upTo(20)]));
+    const costOf = (name: string): number => costs.get(name) ?? 0;
+    const hardware = { cores: upTo(3), spares, zones: upTo(4) };
+    const count = fewestMachines(roles, spares) + prng.below(4);
+    const { placement, cost } = shareHosts(roles, hardware, count, costOf);
+    expect(placement.length).toBeLessThanOrEqual(count);
+    expect(findMisplaced(placement, roles, hardware)).toBeNull();
+    const loads = hostsOf(placement).map((nodes) => sum(nodes.map(roleOfNode).map(costOf)));
+    expect(cost).toBe(Math.max(...loads));
+  }
+});
+
+test('three groups on three hosts have equal loads, and their first proposers apart', () => {
+  const { placement, cost } = shareHosts(paxos(3, 3), { cores: 1, spares }, 3, () => 1);
+  expect(cost).toBe(9);
+  expect(machinesOfMember(placement, 'proposer', 0)).toEqual([0, 1, 2]);
 });
 
 test('an edited placement is refused with its fault', () => {
@@ -90,7 +121,13 @@ test('an edited placement is refused with its fault', () => {
   expect(problemOf(8, [...first, ...second], third)).toBe(
     'store:0 and store:1 would fail together on machine 0',
   );
-  expect(problemOf(3, first, second, third)).toBe('machine 0 has more processes than its 3 cores');
+  expect(problemOf(1, first, second, third)).toBeNull();
+  const withHosts = (cores: number, hosts: readonly (readonly string[])[]) =>
+    findMisplaced([{ machine: 0, zone: 0, nodes: first, hosts }], roles, { cores, spares });
+  const apart = first.map((node) => [node]);
+  expect(withHosts(3, apart)).toBe('machine 0 has more hosts than its 3 cores');
+  expect(withHosts(4, apart.slice(1))).toContain('do not hold exactly');
+  expect(withHosts(4, [first, []])).toContain('a host without a node');
   expect(problemOf(4, first, second)).toBe('store:2 is on no machine');
   expect(problemOf(4, first, second, third, third)).toContain('twice');
 });

@@ -2,12 +2,12 @@
 
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { faultNames } from '../../../src/engine/sim/faults.ts';
 import { measureWorkload } from '../../../src/engine/sim/profile/measure-workload.ts';
 import type { Design } from '../../../src/language/ir/design.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
-import { type Checked, withDesign } from '../../../src/language/syntax/load.ts';
+import type { Checked } from '../../../src/language/syntax/load.ts';
 import { printChecked } from '../../../src/language/syntax/round-trip.ts';
 import { roleLoads } from '../../../src/optimizer/extract/component-load.ts';
 import { simulateAndCheck } from '../../../src/tools/api/simulate.ts';
@@ -31,7 +31,6 @@ const logs = {
 
 const designs: Readonly<Record<string, Design>> = {
   batches: { bank: { isBatched: true, keys: null } },
-  'embedded batchers': { bank: { isBatched: true, keys: null, embedsBatchers: true } },
   groups: { bank: { isBatched: false, keys: accountKeys } },
   'batches and groups': { bank: { isBatched: true, keys: accountKeys } },
 };
@@ -51,72 +50,11 @@ for (const [log, declaration] of Object.entries(logs)) {
   }
 }
 
-const fusedDesigns: Readonly<Record<string, Design>> = {
-  'fused roles': { bank: { isBatched: false, keys: null, isFused: true } },
-  'fused roles and batchers': {
-    bank: { isBatched: true, keys: null, embedsBatchers: true, isFused: true },
-  },
-  'fused groups': { bank: { isBatched: true, keys: accountKeys, isFused: true } },
-};
-
-for (const [name, design] of Object.entries(fusedDesigns)) {
-  const isQuick = name === 'fused roles';
-  const seeds = isQuick ? [0] : [0, 1, 2];
-  test(`${name} of Paxos are linearizable (seeds ${seeds})`, soakUnless(isQuick), async () => {
-    const { program } = designed(loadService('accounts'), design);
-    expect(program.roles.map((role) => role.name)).not.toContain('acceptor');
-    for (const seed of seeds) {
-      const options = { seed, commands: 100, keys: 4, faults: faultNames };
-      const { verdict, linearizable } = await simulateAndCheck(program, options);
-      expect([verdict, linearizable?.kind]).toEqual(['ok', 'linearizable']);
-    }
-  });
-}
-
 test('a group tolerates no more failures than the smallest role of its log', () => {
   const tolerated = (declaration: string) =>
     loadService('accounts', declaration).program.display?.tolerated;
   expect(tolerated(logs.textbook)).toEqual([['bank', 1]]);
   expect(tolerated(overTextbook(1))).toEqual([['bank', 0]]);
-});
-
-describe('a log whose proposers and acceptors both have `ballots`', () => {
-  const wide = overTextbook(3);
-  const fusedOver = (log: string) =>
-    designed(loadService('accounts', log), {
-      bank: { isBatched: false, keys: null, isFused: true },
-    });
-
-  test('is linearizable in one process per member (seed 0)', soak, async () => {
-    const { program, fusions } = fusedOver(wide);
-    expect(fusions.map(({ part }) => part)).toEqual(['proposer', 'acceptor']);
-    const options = { seed: 0, commands: 100, keys: 4, faults: faultNames };
-    const { verdict, linearizable } = await simulateAndCheck(program, options);
-    expect([verdict, linearizable?.kind]).toEqual(['ok', 'linearizable']);
-  });
-
-  test('keeps them apart if an invariant ranges over both', () => {
-    const log = wide.replace('  channel ', '  invariant low: ballots(b) => b >= -1\n  channel ');
-    expect(fusedOver(log).fusions.map(({ part }) => part)).toEqual(['proposer']);
-  });
-});
-
-test('roles of different sizes are not fused', () => {
-  const checked = checkedOf(shippedSource('paxos'), { set: { acceptors: 4 } });
-  const design = { store: { isBatched: false, keys: null, isFused: true } } as const;
-  expect(withDesign(checked, design)).toMatchObject({
-    error: expect.stringMatching(/as many members/),
-  });
-});
-
-test.for([
-  { isBatched: false, keys: null },
-  { isBatched: true, keys: accountKeys },
-])('no batcher is embedded in %j', (rest) => {
-  const design = { bank: { ...rest, embedsBatchers: true } } as const;
-  expect(withDesign(loadService('accounts'), design)).toMatchObject({
-    error: expect.stringMatching(/it must have batches, one group/),
-  });
 });
 
 const markers: Design = { catalog: { isBatched: true, keys: null, reads: catalogReads } };

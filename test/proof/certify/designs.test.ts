@@ -6,10 +6,8 @@ import type { Design } from '../../../src/language/ir/design.ts';
 import type { Keys } from '../../../src/language/ir/partition-key.ts';
 import { printProgram } from '../../../src/language/ir/print/program.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
-import { withFusion } from '../../../src/language/replication/fusion.ts';
 import type { Checked } from '../../../src/language/syntax/load.ts';
 import { certifyDesign } from '../../../src/proof/certify/design.ts';
-import { certifyFusion } from '../../../src/proof/certify/step.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { programOf } from '../../support/protocols.ts';
 import {
@@ -17,7 +15,6 @@ import {
   catalogReads,
   designed,
   loadService,
-  overTextbook,
   withTemplateChange,
 } from '../../support/services.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
@@ -61,57 +58,6 @@ test('a single batcher fails, because the log would outlast it', async () => {
 test('a key that separates the commands of an account is not certified', soak, async () => {
   const byClient = inGroups({ ...accountKeys, withdraw: [1] });
   expect((await certify(loadService('accounts'), byClient)).status).not.toBe('certified');
-});
-
-/** Changes to the fused text. Z3 must find them without the comparison with the expansion. */
-test.for([
-  ['nothing changes', '', '', 'certified'],
-  ['an acceptor votes before its flush', 's, n) :~ stable log(', 's, n) :~ log(', 'failed'],
-  ['an acceptor keeps its floor in memory', 'durable relation cuts', 'relation cuts', 'failed'],
-  ['a replica makes its acceptor forget', 'cuts(s) :- cut(s)', 'cuts(s) :- next(s)', 'failed'],
-] as const)('a fusion in which %s', soak, async ([, from, to, expected]) => {
-  const original = loadService('accounts');
-  const fused = designed(original, { bank: { isBatched: false, keys: null, isFused: true } });
-  const text = printProgram(fused.program);
-  expect(text).toContain(from);
-  const after = programOf({ name: 'plan.ir', text: text.replace(from, to) });
-  const fusion = { host: 'bank', part: 'acceptor' };
-  expect((await certifyFusion(original.program, after, fusion, solver)).status).toBe(expected);
-});
-
-const embedded: Design = { bank: { isBatched: true, keys: null, embedsBatchers: true } };
-
-test.for(['paxos', 'raft', 'vr'])('batchers inside %s are certified', soak, async (log) => {
-  const original = loadService('accounts', `replicate all by ${log} tolerating 1`);
-  expect(await certify(original, embedded)).toMatchObject({ status: 'certified', problems: [] });
-});
-
-test.for([
-  ['nothing changes', '', '', /^certified/],
-  ['the process takes several inputs at once', ' sequential {', ' {', /^failed/],
-  ['a full batch is dropped', 'n >= batchSize', 'n > batchSize', /^failed/],
-  // Z3 need not find a model for this one, but must leave its obligation open.
-  ['the batcher may fault', 'n >= batchSize', 'n >= batchSize, 1 / q == 1 / q', /divides by zero/],
-] as const)('a batcher inside a proposer, where %s', soak, async ([, from, to, expected]) => {
-  const { program, unfused } = designed(loadService('accounts'), embedded);
-  const text = printProgram(program);
-  expect(text).toContain(from);
-  const after = programOf({ name: 'plan.ir', text: text.replace(from, to) });
-  const fusion = { host: 'proposer', part: 'batcher' };
-  const { status, problems } = await certifyFusion(unfused, after, fusion, solver);
-  expect(`${status}: ${problems}`).toMatch(expected);
-});
-
-test('one batcher is enough inside the only proposer', soak, async () => {
-  const original = loadService('accounts', overTextbook(1));
-  expect(await certify(original, embedded)).toMatchObject({ status: 'certified', problems: [] });
-});
-
-test('a fusion of roles of different sizes fails', async () => {
-  const { program } = loadService('accounts');
-  const fusion = { host: 'bank', part: 'proposer' };
-  const { problems } = await certifyFusion(program, withFusion(program, fusion), fusion, solver);
-  expect(problems.join()).toContain('differ in their numbers of members');
 });
 
 /** Changes to `std/batched.ir`, which the checker's own expansion then has too. */

@@ -48,17 +48,13 @@ const roles = samplePlan.plan.roles.slice(0, 1).map((role) => ({
   utilization: 0.5,
 }));
 const predicted = { throughput: 10_000, bottleneck: 'gateway' };
-const deployment = describeDeployment(
-  { ...samplePlan, plan: { ...samplePlan.plan, roles, predicted } },
-  topology,
-  {
-    name: 'no',
-    image: 'no:1',
-    functions: 'functions.mjs',
-    isCompiled: false,
-    gatewayIdentities: ['gateway-0', 'gateway-1'],
-  },
-);
+const deployment = describeDeployment({ roles, predicted }, topology, {
+  name: 'no',
+  image: 'no:1',
+  functions: 'functions.mjs',
+  isCompiled: false,
+  gatewayIdentities: ['gateway-0', 'gateway-1'],
+});
 const files = kubernetesFiles(deployment, { namespace: null, rate: 4000, storage: '1Gi' });
 
 function manifests<T>(kind: string, from = files): readonly T[] {
@@ -191,7 +187,7 @@ test('on DFIR, nodes start the binary without a plan, and gateways stay on Node.
 
 test('each group has its own sets of containers, which link only within it', () => {
   const grouped = wireTopology(programOf({ name: 'grouped.ir', text: groupedVoting }), {});
-  const { groups } = describeDeployment(samplePlan, grouped, { ...deployment, name: 'x' });
+  const { groups } = describeDeployment(samplePlan.plan, grouped, { ...deployment, name: 'x' });
   expect(groups.map(({ name, base, linked }) => [name, base, ...linked])).toEqual([
     ['x-router', 'x-router', 'x-leader-0', 'x-leader-1'],
     ['x-leader-0', 'x-leader-0', 'x-voter-0'],

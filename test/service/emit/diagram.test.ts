@@ -45,7 +45,6 @@ test('each role is a box with its size, key and kind of change', () => {
     ['server', 'kept', '1 member', 'bottleneck'],
     ['store', 'kept', '3 members'],
     ['log', 'kept', '1 member'],
-    ['- old', 'removed', '1 member'],
   ]);
   expect(after?.nodes.map((node) => [node.title, node.kind, ...node.details])).toEqual([
     ['client', 'client'],
@@ -85,7 +84,7 @@ test('the Mermaid text highlights new roles and channels', () => {
 test('the SVG shows the roles of both the original and the plan', async () => {
   const svg = await drawSvg(diagram);
   expect(svg).toMatch(/^<\?xml[\s\S]*<\/svg>\s*$/);
-  for (const title of ['server', '~ server', '+ worker', '= log', '&#45; old'])
+  for (const title of ['server', '~ server', '+ worker', '= log'])
     expect(svg).toContain(`>${title}</text>`);
 });
 

@@ -186,19 +186,15 @@ test('a service changes to a compartmentalized Paxos and back', soak, async () =
   );
 });
 
-test('a service changes to fused processes, and to a plan with zones', soak, async () => {
-  const design = {
-    counters: { ...batched.counters, isFused: true, embedsBatchers: true },
-  } as const;
-  const fused = await compiled(counters, 'paxos tolerating 1', design);
-  expect(fused.release.processes).toBe(5);
+test('a service changes to batches, and to a plan with zones', soak, async () => {
+  const next = await compiled(counters, 'paxos tolerating 1', batched);
   const deployment = new MemoryDeployment(await compiled(counters));
   await deployment.play(() =>
     underLoad(deployment, async () => {
-      await deployment.apply(fused);
+      await deployment.apply(next);
       // Only the first of these replaces the groups.
       for (const machines of [3, 6])
-        await deployment.apply(withSpread(fused, { machines, zones: 3 }));
+        await deployment.apply(withSpread(next, { machines, zones: 3 }));
       const { groups } = await readStatus(deployment.admin, 0);
       expect(groups.map(({ name, zones }) => `${name} in ${zones}`)).toEqual([
         'g5 in 3',

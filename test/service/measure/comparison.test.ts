@@ -10,7 +10,16 @@ const share = 0.1;
 function windowOf(throughput: number, changes: Partial<WindowMetrics> = {}): WindowMetrics {
   const usage = { messagesPerCommand: 2, batchesPerCommand: 0.01, flushesPerCommand: 0 };
   const node = (role: string, cpuMsPerCommand: number) => {
-    return { name: role, role, member: 0, part: 0, cpuMsPerCommand, residentBytes: 0, ...usage };
+    return {
+      name: role,
+      host: role,
+      role,
+      member: 0,
+      part: 0,
+      cpuMsPerCommand,
+      residentBytes: 0,
+      ...usage,
+    };
   };
   return {
     clients: 64,

@@ -41,7 +41,6 @@ const summary = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
   + worker  2          internal messages  split from server, partitioned by x
   ~ store   3 x 2      internal messages  partitioned by x
   = log     1          unchanged
-  - old     0          fused              runs in another role
 
                original       plan
   throughput   1.00 k/s   2.50 k/s   bottleneck: server -> worker
@@ -62,7 +61,6 @@ const details = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
   + worker  2          internal messages  split from server, partitioned by x
   ~ store   3 x 2      internal messages  partitioned by x
   = log     1          unchanged
-  - old     0          fused              runs in another role
 
   ~ server   1            keeps its address                          step 1
       moves 1 clause to worker: c
@@ -73,9 +71,8 @@ const details = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
   ~ store    3 -> 3 x 2   partition/co-hashing                       step 1
       key   x   (3 members, 2 partitions each)
   = log      1            unchanged
-  - old      1 -> 0       fused
 
-  1 role added, 2 changed, 1 fused, 1 unchanged; machines 6 -> 10
+  1 role added, 2 changed, 1 unchanged; machines 6 -> 10
 
                 original       plan   change
   throughput    1.00 k/s   2.50 k/s    +150%   bottleneck: server -> worker

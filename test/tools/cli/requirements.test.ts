@@ -90,7 +90,7 @@ test.each([
   ['voting.ir --tolerate 1 --zones 3', 1, '`participant` has no member to spare'],
   ['tickets.ir --zones 3', 1, '`--tolerate 1`'],
   ['kvs-replicated.ir --consistency linearizable', 1, '`--consistency convergent`'],
-  ['paxos.ir --zones 5 --cores 8 --machines 3', 2, 'in 5 zones'],
+  ['paxos.ir --zones 3 --cores 8 --machines 2', 2, '`--machines 3`'],
   ['check kvs-lww.ir --consistency linearizable', 0, 'a retry of `put`'],
   ['voting.ir --latency soon', 2, 'milliseconds'],
   ['voting.ir --zone-delay 2', 2, '`--zones`'],

@@ -46,7 +46,7 @@ export function dropUndeliverable(system: System, state: GlobalState): GlobalSta
   return { ...state, flight: state.flight.filter(alive), queued: state.queued.filter(alive) };
 }
 
-/** The processes that crash together: one process, or a whole member. */
+/** The processes that crash together: one process, a whole member, or the members of a host. */
 export interface CrashTarget {
   readonly processes: readonly number[];
   /** `restart` recovers from disk. `stop` is permanent. */

@@ -2,10 +2,12 @@
  * The fault model (docs/explanations/correctness.md#faults). The processes of one logical member
  * form one fault domain. If a process with volatile state restarts, the whole member restarts, and
  * the messages between its processes are lost. A process that passes `restartsAlone` may restart
- * alone; in the original, this corresponds to the member losing messages.
+ * alone; in the original, this corresponds to the member losing messages. The members of a host
+ * also crash together.
  */
 import { groupBy } from '../../../base/collections.ts';
 import { baseRole } from '../../../language/ir/schema.ts';
+import { membersByHost } from '../../exec/topology.ts';
 import type { LossAllowance } from '../refinement/quiescence.ts';
 import type { CrashTarget } from './crash.ts';
 import { roleOfOrigin } from './engine.ts';
@@ -19,7 +21,7 @@ export interface FaultAssignment {
   readonly name: string;
   readonly duplicates: number;
   readonly losses: number;
-  readonly crash: { readonly origin: string; readonly target: CrashTarget } | null;
+  readonly crash: { readonly origins: readonly string[]; readonly target: CrashTarget } | null;
 }
 
 export type FaultOptions = Pick<
@@ -29,7 +31,7 @@ export type FaultOptions = Pick<
 
 /**
  * Returns one assignment with message loss, one with duplication, and one for each way in which a
- * member or process can crash.
+ * host, a member or a process can crash.
  */
 export function faultAssignments(
   system: System,
@@ -42,11 +44,20 @@ export function faultAssignments(
     found.push({ ...none, name: 'duplicate', duplicates: options.duplicates });
   }
   if (options.crashes === 0) return found;
+  for (const members of membersByHost(system.engine.deployment)) {
+    const processes = members.flatMap(({ nodes }) => nodes);
+    const origins = originsOf(system, processes);
+    if (options.crashing !== null && !origins.includes(options.crashing)) continue;
+    for (const how of ['restart', 'stop'] as const) {
+      const name = `${how} of the host of ${members.map((each) => each.name).join(', ')}`;
+      found.push({ ...none, name, crash: { origins, target: { processes, how } } });
+    }
+  }
   const places = system.engine.places.map((place, process) => ({ place, process }));
   for (const [origin, ofMember] of groupBy(places, (each) => each.place.origin)) {
     if (options.crashing !== null && options.crashing !== origin) continue;
     const crash = (processes: readonly number[], how: CrashTarget['how'], name: string): void => {
-      found.push({ ...none, name, crash: { origin, target: { processes, how } } });
+      found.push({ ...none, name, crash: { origins: [origin], target: { processes, how } } });
     };
     const all = ofMember.map((each) => each.process);
     // These processes may restart while the rest of their member keeps running.
@@ -69,15 +80,18 @@ export function faultAssignments(
   return found;
 }
 
-export function processesOfMember(
-  { engine: { places } }: System,
-  origin: string,
-): readonly number[] {
-  return [...places.keys()].filter((process) => places[process]?.origin === origin);
+export function originsOf(system: System, processes: readonly number[]): readonly string[] {
+  return [...new Set(processes.map((process) => system.place(process).origin))];
+}
+
+export function processesOfMembers(system: System, origins: readonly string[]): readonly number[] {
+  return [...system.engine.places.keys()].filter((each) =>
+    origins.includes(system.place(each).origin),
+  );
 }
 
 /**
- * Maps a crash of the plan to the original: the same member may crash in the same way, at any time
+ * Maps a crash of the plan to the original: the same members may crash in the same way, at any time
  * or not at all.
  */
 export function originalCrashTargets(
@@ -85,8 +99,8 @@ export function originalCrashTargets(
   assignment: FaultAssignment,
 ): readonly CrashTarget[] {
   if (assignment.crash === null) return [];
-  const { origin, target } = assignment.crash;
-  const processes = processesOfMember(system, origin);
+  const { origins, target } = assignment.crash;
+  const processes = processesOfMembers(system, origins);
   // A member that only the plan has corresponds to no crash of the original.
   return processes.length === 0 ? [] : [{ processes, how: target.how }];
 }
@@ -102,10 +116,12 @@ export function crashLossesInPlan(
   const { crash } = assignment;
   if (crash === null) return () => false;
   const { processes } = crash.target;
-  const group = groupOf(system, assignment);
+  const groups = groupsOf(system, assignment);
   // Internal messages of other members survive, because none of their processes crashed.
   const isInternal = (message: InputInfo): boolean =>
-    message.kind === 'message' && message.internal && system.place(message.process).group === group;
+    message.kind === 'message' &&
+    message.internal &&
+    groups.has(system.place(message.process).group);
   return (message, state) =>
     state.used.crashes > 0 && (processes.includes(message.process) || isInternal(message));
 }
@@ -118,11 +134,11 @@ export function crashLossesInOriginal(
   system: System,
   assignment: FaultAssignment,
 ): LossAllowance['free'] {
-  const group = groupOf(system, assignment);
-  if (group === null) return () => false;
+  const groups = groupsOf(system, assignment);
+  if (groups.size === 0) return () => false;
   return (message) =>
-    system.place(message.process).group === group ||
-    (message.kind === 'message' && message.from === group);
+    groups.has(system.place(message.process).group) ||
+    (message.kind === 'message' && groups.has(message.from));
 }
 
 /**
@@ -134,17 +150,17 @@ export function lostOutputs(
   assignment: FaultAssignment,
 ): (output: number) => boolean {
   if (assignment.crash === null) return () => false;
-  const role = roleOfOrigin(assignment.crash.origin);
+  const roles = assignment.crash.origins.map(roleOfOrigin);
   const { program } = system.engine;
   const lossy = program.channels.filter(
-    (channel) => channel.flags.lossy && baseRole(program, channel.from) === role,
+    (channel) => channel.flags.lossy && roles.includes(baseRole(program, channel.from)),
   );
   const names = new Set(lossy.map((channel) => channel.name));
   return (output) => names.has(system.clients.output(output).channel);
 }
 
-/** Returns the index of the crashing member, or null if the system has none. */
-function groupOf(system: System, assignment: FaultAssignment): number | null {
-  const origin = assignment.crash?.origin;
-  return system.engine.places.find((place) => place.origin === origin)?.group ?? null;
+/** Returns the indices of the crashing members, as far as the system has them. */
+function groupsOf(system: System, { crash }: FaultAssignment): ReadonlySet<number> {
+  const processes = processesOfMembers(system, crash?.origins ?? []);
+  return new Set(processes.map((process) => system.place(process).group));
 }

@@ -14,7 +14,7 @@
  *   so after a failure the configuration is searched as a whole.
  */
 import { keyOfFact } from '../../exec/value.ts';
-import { type FaultAssignment, processesOfMember } from '../model/faults.ts';
+import { type FaultAssignment, processesOfMembers } from '../model/faults.ts';
 import type { Scope } from '../model/scope.ts';
 import type { Configuration, Systems } from '../search/configuration.ts';
 import { keyColumnsOf, splitByKey } from './independent-keys.ts';
@@ -68,8 +68,10 @@ export function keyOf({
  */
 function modeOf({ plan }: Systems, { crash }: FaultAssignment): Configuration['mode'] | null {
   if (crash === null) return 'plain';
-  const { target, origin } = crash;
-  const isWhole = processesOfMember(plan, origin).every((each) => target.processes.includes(each));
+  const { target, origins } = crash;
+  const isWhole = processesOfMembers(plan, origins).every((each) =>
+    target.processes.includes(each),
+  );
   if (!isWhole) return target.how === 'restart' ? 'uncrashed' : null;
   return 'marked';
 }

@@ -12,7 +12,7 @@ import { channelNamed } from '../../../language/ir/schema.ts';
 import { keyOfFact } from '../../exec/value.ts';
 import { getOrCompute } from '../model/caches.ts';
 import type { CrashTarget } from '../model/crash.ts';
-import { processesOfMember } from '../model/faults.ts';
+import { originsOf, processesOfMembers } from '../model/faults.ts';
 import type { GlobalState } from '../model/global-state.ts';
 import { mergeSorted } from '../model/sorted-lists.ts';
 import type { System } from '../model/system.ts';
@@ -77,15 +77,14 @@ export function hintsOf(
   return { times, crashes: crashesOf(systems, transitions), repeats };
 }
 
-/** Maps each crash of the plan to a crash of the corresponding member of the original. */
+/** Maps each crash of the plan to a crash of the corresponding members of the original. */
 function crashesOf(
   { original, plan }: Systems,
   transitions: readonly Transition[],
 ): Hints['crashes'] {
   return transitions.flatMap(({ move }, time) => {
     if (move.kind !== 'crash') return [];
-    const { origin } = plan.place(at(move.target.processes, 0));
-    const processes = processesOfMember(original, origin);
+    const processes = processesOfMembers(original, originsOf(plan, move.target.processes));
     return processes.length > 0 ? [{ time, target: { processes, how: move.target.how } }] : [];
   });
 }

@@ -4,7 +4,7 @@
  */
 import { defined } from '../../../base/assert.ts';
 import { ClosedLoopClients } from '../model/closed-loop-clients.ts';
-import { originalCrashTargets } from '../model/faults.ts';
+import { originalCrashTargets, processesOfMembers } from '../model/faults.ts';
 import type { Scope } from '../model/scope.ts';
 import type { System } from '../model/system.ts';
 import type { Trail } from '../model/trail.ts';
@@ -152,5 +152,5 @@ export function checkLivenessWithDelays(
 
 function isSameFault({ plan }: Systems, { assignment: { crash } }: Configuration): boolean {
   if (crash === null) return true;
-  return plan.engine.places.filter((place) => place.origin === crash.origin).length === 1;
+  return processesOfMembers(plan, crash.origins).length === crash.origins.length;
 }

@@ -15,7 +15,11 @@ export type Colocation = readonly (number | null)[];
  * Host N gets member N of every role, so its loss costs each role one member at most. A role that runs
  * a user's class stays apart, because a call that runs away is stopped by killing its process.
  */
-export function colocate(program: Program): Colocation {
+export function colocate(program: Program, hosts: Program['hosts'] = program.hosts): Colocation {
+  if (hosts !== undefined)
+    return wireTopology(program, {}).nodes.map(({ name }) =>
+      hosts.findIndex((nodes) => nodes.includes(name)),
+    );
   const apart = program.roles.filter((role) => callsEmbeddedCode(program, role));
   return wireTopology(program, {}).nodes.map(({ role, member }) =>
     apart.some(({ name }) => name === role) ? null : member,

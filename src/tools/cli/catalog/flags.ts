@@ -25,7 +25,7 @@ export const flags = {
   machines: { value: '<n>', help: 'the most machines to use' },
   target: { value: '<rate>', help: 'commands per second to reach, such as 50k' },
   latency: { value: '<ms>', help: 'the highest predicted latency of one command, without load' },
-  cores: { value: '<n>', help: 'the most processes on one machine (default: 1)' },
+  cores: { value: '<n>', help: 'the most hosts (processes) on one machine (default: 1)' },
   zones: { value: '<n>', help: 'spread the machines over n zones, and survive the loss of one' },
   'zone-delay': { value: '<ms>', help: 'the one-way delay between zones (default: 1)' },
   'route-clients': { help: 'let clients address partitions themselves, without a relay' },

@@ -11,6 +11,7 @@ import { err, ok, type Result } from '../../../base/result.ts';
 import { wireTopology } from '../../../engine/exec/topology.ts';
 import { writePlan } from '../../../language/plan/codec.ts';
 import { rolesWithoutSpare } from '../../../language/plan/survival.ts';
+import { bindingPlacement } from '../../../language/plan/wording.ts';
 import { rustVersionMin, standaloneProject } from '../../../service/dfir/project.ts';
 import { composeFiles } from '../../../service/emit/compose.ts';
 import {
@@ -148,14 +149,18 @@ export async function emitDeployment(
   const topology = wireTopology(program, functions);
   // `optimize credentials` issues fewer than two of these if the program declares very few clients.
   const identities = [...defaultClients(topology, topology.clients).keys()];
-  const deployment = describeDeployment(document, topology, {
-    gatewayIdentities: identities.filter((identity) => identity.startsWith('gateway-')),
-    name,
-    image: flags.image ?? `${name}:${sha256(JSON.stringify(contents)).slice(0, 12)}`,
-    functions: functionsFile,
-    isCompiled,
-    waitsForPeers: flags.waitForPeers === true,
-  });
+  const deployment = describeDeployment(
+    { ...document.plan, placement: bindingPlacement(document) },
+    topology,
+    {
+      gatewayIdentities: identities.filter((identity) => identity.startsWith('gateway-')),
+      name,
+      image: flags.image ?? `${name}:${sha256(JSON.stringify(contents)).slice(0, 12)}`,
+      functions: functionsFile,
+      isCompiled,
+      waitsForPeers: flags.waitForPeers === true,
+    },
+  );
   const user = `${process.getuid?.() ?? USER_ID}:${process.getgid?.() ?? USER_ID}`;
   const fixedFiles = () =>
     format === 'compose' ? composeFiles(deployment, user) : kubernetesFiles(deployment, sizes);

@@ -16,6 +16,7 @@ import { channelNamed, roleNamed } from '../../../language/ir/schema.ts';
 import { machinesOf, membersOf } from '../../../language/ir/size.ts';
 import { hasLattice, type SourceTypes } from '../../../language/ir/type.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
+import { bindingPlacement } from '../../../language/plan/wording.ts';
 import { bucketTemplates } from '../../../language/replication/buckets.ts';
 import { namesOf } from '../../../language/replication/rows.ts';
 import { type Versions, withSplitLog } from '../../../language/replication/split-log.ts';
@@ -93,7 +94,9 @@ export async function targetOf(
       Object.entries(design).map(([name, each]) => [name, { ...each, keys: null }]),
     ),
     keys,
-    isColocated: document === undefined,
+    // Several groups have other batchers than their plan, so they cannot follow its placement.
+    isColocated: document === undefined || (groups === 1 && running.program.hosts !== undefined),
+    hosts: running.program.hosts,
     ...(isSplit && { split: { base: base.program, plan: running.program } }),
     batchersOf: (parameter) =>
       Math.ceil((parameterValues(running.program).get(parameter) ?? 0) / groups),
@@ -101,7 +104,7 @@ export async function targetOf(
   if (typeof release === 'string') return `${release}; optimize with --rules ${managedRules}`;
   const capacity = document?.plan.predicted.throughput ?? 0;
   const directory = compileDirectory(release.tolerates);
-  const zones = document?.plan.placement?.map(({ zone }) => zone);
+  const zones = (document && bindingPlacement(document))?.map(({ zone }) => zone);
   const spread = zones && { machines: zones.length, zones: new Set(zones).size };
   return withSpread({ release, groups, capacity, directory }, spread);
 }
@@ -153,8 +156,9 @@ function bucketRanges(written: Program): readonly (BucketRange & { readonly name
 interface GroupOptions extends Omit<Release['source'], 'text'> {
   readonly design: Design;
   readonly keys: Keys | null;
-  /** False for a plan, whose prediction gives each node a core. */
+  /** False for a plan that gives each node a host. */
   readonly isColocated: boolean;
+  readonly hosts?: Program['hosts'];
   /** Returns one group's share of the plan's batchers, given the name of their parameter. */
   readonly batchersOf: (parameter: string) => number;
   readonly isDirectory?: true;
@@ -176,9 +180,10 @@ function compileGroup(source: Source, options: GroupOptions): Release | string {
     : bucketRanges(written);
   const buckets = new Map(ranges.map(({ name: role, lo, hi }) => [role, { keys, lo, hi }]));
   const expanded = withBuckets(loaded.value, design, buckets);
-  const counts = expanded.services.flatMap(({ batchers, batchersMin }) =>
-    batchers === null ? [] : [[batchers, Math.max(batchersMin, batchersOf(batchers))]],
-  );
+  const counts = expanded.services.map(({ batchers, batchersMin }) => [
+    batchers,
+    Math.max(batchersMin, batchersOf(batchers)),
+  ]);
   const group = {
     ...withParameters(expanded.program, Object.fromEntries(counts)),
     name,
@@ -205,7 +210,7 @@ function compileGroup(source: Source, options: GroupOptions): Release | string {
     identityParameter: defined(identity, 'the template declares it'),
     places: clausePlaces({ running: expanded, original: expanded }),
     processes: machinesOf(program),
-    ...(options.isColocated && { colocation: colocate(program) }),
+    ...(options.isColocated && { colocation: colocate(program, options.hosts) }),
     log: `${expanded.services.length > 0 ? 'batched ' : ''}${at(replicated, 0).log}`,
     tolerates: Math.min(...(program.display?.tolerated ?? []).map(([, f]) => f)),
     keys,

@@ -9,12 +9,20 @@ import { counted, grouped } from '../../../base/counted.ts';
 import { sha256 } from '../../../base/digest.ts';
 import { dollars, milliseconds, percent, rate, ratio } from '../../../base/figures.ts';
 import { nameList } from '../../../base/quoted.ts';
-import { changedRole, type RoleChange, roleChanges } from '../../../language/plan/changes.ts';
+import { type RoleChange, roleChanges } from '../../../language/plan/changes.ts';
 import { commandKey } from '../../../language/plan/describe.ts';
-import type { FrontierPoint, PlanDocument, Requirement } from '../../../language/plan/document.ts';
+import type {
+  FrontierPoint,
+  PlacedMachine,
+  PlanDocument,
+  Requirement,
+} from '../../../language/plan/document.ts';
+import { hostsOf, sharesHosts } from '../../../language/plan/machines.ts';
 import {
+  bindingPlacement,
   failureText,
   gainText,
+  isChanged,
   isPassedOver,
   isWithinLimit,
   logCondition,
@@ -37,7 +45,7 @@ import {
   tally,
   textOf,
 } from './common.ts';
-import { markOf, originText, planDiff, plannedSizeOf, sizeOf } from './plan-diff.ts';
+import { markOf, originText, planDiff, sizeOf } from './plan-diff.ts';
 
 export interface ReportContext {
   readonly file: string;
@@ -67,10 +75,10 @@ export function optimizeReport(
   const { verbose } = context;
   const limit = (lines: readonly string[], max: number, indent?: number): readonly string[] =>
     verbose ? lines : limitLines(lines, max, indent);
-  const isChanged = document.trace.length > 0;
-  const why = isChanged || !context.reached || document.measured ? null : whyUnchanged(document);
+  const why =
+    isChanged(document) || !context.reached || document.measured ? null : whyUnchanged(document);
   const reasons = why === null ? [] : labelled('', why, columns, 2);
-  const body = isChanged ? roleTable(document, stream) : reasons;
+  const body = isChanged(document) ? roleTable(document, stream) : reasons;
   const caveat = `${document.measured ? 'These' : 'All'} figures are predictions of the cost model \`${document.cost.model}\`, not measurements.`;
   const bodyMax = document.blocked.length > 0 ? bodyLinesMax.withAdvice : bodyLinesMax.alone;
   const predictions = [
@@ -80,7 +88,7 @@ export function optimizeReport(
   const openingSections = [
     wrap(headline(document, context, stream), columns, 2),
     limit(body, bodyMax, 4),
-    verbose && isChanged ? planDiff(document, stream) : [],
+    verbose && isChanged(document) ? planDiff(document, stream) : [],
     predictions.map((line) => `  ${line}`),
   ];
   const closing = [
@@ -134,10 +142,9 @@ function headline(
     const condition = logCondition(document.logs);
     return `${file}: ${style.strong('the requirements are met')} on ${size}, as predicted below${condition ? `, ${condition}` : ''}${early}`;
   }
-  if (document.trace.length === 0 && document.measured !== undefined)
+  if (!isChanged(document) && document.measured !== undefined)
     return `${file}: ${style.strong('no plan was measured to be faster')}, so the original is kept`;
-  if (document.trace.length === 0)
-    return `${file}: ${style.strong('no better plan')} was found${early}`;
+  if (!isChanged(document)) return `${file}: ${style.strong('no better plan')} was found${early}`;
   const cores = (cost.cores ?? 1) === 1 ? '' : ` with ${cost.cores} cores`;
   const before = `${originalFits(document) ? 'was' : 'the original needs'} ${original.machines}`;
   const machines = `${counted(plan.machines, 'machine')}${cores} (${before})`;
@@ -160,17 +167,19 @@ const channelColumnsMin = 20;
 
 function roleTable(document: PlanDocument, { style, columns }: Stream): readonly string[] {
   const roles = roleChanges(document).map((change) => ({
-    name: `${markOf(change, style)} ${truncate(changedRole(change).name, Math.floor(columns / 3))}`,
-    size: plannedSizeOf(change),
+    name: `${markOf(change, style)} ${truncate(change.role.name, Math.floor(columns / 3))}`,
+    size: sizeOf(change.role),
     ...describeRole(change, document),
   }));
-  const head = ['  role', 'processes', 'what it does', ''] as const;
+  const unit = sharesHosts(document.plan) ? 'nodes' : 'processes';
+  const head = ['  role', unit, 'what it does', ''] as const;
   const widest = (texts: readonly string[]): number =>
     Math.max(...texts.map((text) => stringWidth(text)));
   const indent = 2;
   const gap = 2;
   const nameWidth = widest([head[0], ...roles.map(({ name }) => name)]);
-  const room = columns - indent - nameWidth - head[1].length - 2 * gap;
+  const sizeWidth = widest([head[1], ...roles.map(({ size }) => size)]);
+  const room = columns - indent - nameWidth - sizeWidth - 2 * gap;
   const roomBeside = room - gap - widest(roles.map(({ origin }) => origin));
   // A role's origin goes below its channels if there is no room beside them.
   const rows = roles.flatMap(({ name, size, verb, channels, origin }) => {
@@ -199,8 +208,6 @@ function describeRole(
   { plan }: PlanDocument,
 ): { readonly verb: string; readonly channels: readonly string[]; readonly origin: string } {
   if (change.kind === 'kept') return { verb: 'unchanged', channels: [], origin: '' };
-  if (change.kind === 'removed')
-    return { verb: 'fused', channels: [], origin: 'runs in another role' };
   const { role } = change;
   const originalChannels = plan.channels.filter(({ introduced }) => !introduced);
   const sent = originalChannels.filter(({ name }) =>
@@ -274,13 +281,18 @@ function groupTexts({ plan, logs = [] }: PlanDocument): readonly string[] {
   );
 }
 
-function placementTexts({ plan: { placement = [] }, cost }: PlanDocument): readonly string[] {
-  if (cost.zones === undefined)
-    return placement.map(({ machine, nodes }) => `machine ${machine}: ${nodes.join(', ')}`);
+/** Joins the nodes of a host with `+`. */
+function placementTexts(document: PlanDocument): readonly string[] {
+  const placement = bindingPlacement(document) ?? [];
+  const textOf = (machine: PlacedMachine): string =>
+    hostsOf([machine])
+      .map((nodes) => nodes.join(' + '))
+      .join(', ');
+  if (document.cost.zones === undefined)
+    return placement.map((each) => `machine ${each.machine}: ${textOf(each)}`);
   return Array.from(
     groupBy(placement, ({ zone }) => zone),
-    ([zone, machines]) =>
-      `zone ${zone}: ${machines.map(({ nodes }) => nodes.join(' + ')).join(', ')}`,
+    ([zone, machines]) => `zone ${zone}: ${machines.map(textOf).join('; ')}`,
   );
 }
 

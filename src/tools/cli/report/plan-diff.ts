@@ -11,7 +11,7 @@ import {
   roleChanges,
 } from '../../../language/plan/changes.ts';
 import type { DeploymentSummary, PlanDocument, PlanRole } from '../../../language/plan/document.ts';
-import { processesOf } from '../../../language/plan/machines.ts';
+import { nodeCount } from '../../../language/plan/machines.ts';
 import { sidesOf } from '../../../language/plan/step-summary.ts';
 import { fitTable, indented, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
@@ -39,11 +39,6 @@ export function sizeOf(role: Pick<PlanRole, 'instances' | 'of' | 'groups'>): str
   return factors.join(' x ') || '1';
 }
 
-/** Formats a role's process count in the plan. A fused role has no process of its own. */
-export function plannedSizeOf(change: RoleChange): string {
-  return change.kind === 'removed' ? '0' : sizeOf(change.role);
-}
-
 /** Says where a new role comes from. Only a batcher is no component of another role. */
 export function originText({ name, origin }: PlanRole): string {
   return name === origin ? 'added' : `split from ${origin}`;
@@ -54,18 +49,14 @@ export function markOf(change: RoleChange, style: Style): string {
   const paint = {
     new: style.added,
     changed: style.changed,
-    removed: style.removed,
     kept: style.faint,
   };
   return paint[change.kind](mark);
 }
 
 function headOf(change: RoleChange, document: PlanDocument): readonly string[] {
-  const after = plannedSizeOf(change);
-  if (change.kind === 'removed') {
-    return [change.before.name, `${sizeOf(change.before)} -> ${after}`, 'fused', ''];
-  }
   const { role } = change;
+  const after = sizeOf(role);
   const steps = stepsOf(role, document);
   const where =
     steps.length === 0 ? '' : `${steps.length === 1 ? 'step' : 'steps'} ${steps.join(', ')}`;
@@ -84,7 +75,7 @@ function detailsOf(
   document: PlanDocument,
   { style, columns }: Stream,
 ): readonly string[] {
-  if (change.kind === 'removed' || change.kind === 'kept') return [];
+  if (change.kind === 'kept') return [];
   const { role } = change;
   const list = (
     word: string,
@@ -187,7 +178,7 @@ function sizeText({ instances, of }: PlanRole): string {
 /** Returns the 1-based numbers of the steps that created or changed a role. */
 export function stepsOf({ name }: PlanRole, document: PlanDocument): readonly number[] {
   const processesIn = (side?: DeploymentSummary): number =>
-    processesOf(side?.roles.filter((role) => role.name === name) ?? []);
+    nodeCount(side?.roles.filter((role) => role.name === name) ?? []);
   return document.trace.flatMap((step, index) => {
     const { before, after = document.plan } = sidesOf(document, index);
     const isResized = before !== undefined && processesIn(before) !== processesIn(after);
@@ -200,7 +191,6 @@ function totals({ original, plan }: PlanDocument, changes: readonly RoleChange[]
   const parts = [
     `${counted(counts.new, 'role')} added`,
     `${counts.changed} changed`,
-    `${counts.removed} fused`,
     `${counts.kept} unchanged`,
   ];
   return `${parts.join(', ')}; machines ${original.machines} -> ${plan.machines}`;

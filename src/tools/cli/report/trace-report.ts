@@ -5,8 +5,9 @@ import { percent, rate } from '../../../base/figures.ts';
 import type { RejectedRewrite } from '../../../base/search-record.ts';
 import { CERTIFICATE_CONDITION } from '../../../base/search-record.ts';
 import type { PlanDocument, TraceStep } from '../../../language/plan/document.ts';
-import { processesOf } from '../../../language/plan/machines.ts';
+import { nodeCount } from '../../../language/plan/machines.ts';
 import { actionOf } from '../../../language/plan/step-summary.ts';
+import { sharingText } from '../../../language/plan/wording.ts';
 import { usesSourceNames } from '../../../optimizer/advice/cause.ts';
 import { fitTable, indented, labelled, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
@@ -21,8 +22,9 @@ const summarizedStepsMax = 12;
 export function traceReport(document: PlanDocument, stream: Stream): string {
   const { trace } = document;
   const { columns } = stream;
+  const sharing = sharingText(document);
   if (trace.length === 0) {
-    return `${document.program.name}: the plan equals the original; no rewrite was applied\n  rejected: ${rejectedCount(document)}\n`;
+    return `${document.program.name}: ${sharing ?? 'the plan equals the original'}; no rewrite was applied\n  rejected: ${rejectedCount(document)}\n`;
   }
   const [before, after] = [document.original, document.plan].map(
     ({ predicted, machines }) => `${rate(predicted.throughput)} on ${counted(machines, 'machine')}`,
@@ -33,6 +35,11 @@ export function traceReport(document: PlanDocument, stream: Stream): string {
     '',
     ...indented(stepTable(document, columns - 2, stream.style)),
     '',
+    ...field(
+      'Placement',
+      sharing === null ? [] : [`after the last step, ${sharing}; that changes no clause`],
+      columns,
+    ),
     ...unsafeLines(document, stream),
     ...certificateLines(document, columns, { verbose: true }),
     ...field('Rejected', [rejectedCount(document)], columns),
@@ -101,7 +108,7 @@ export function whyReport(document: PlanDocument, roleName: string, stream: Stre
     role.utilization === undefined
       ? ''
       : `, busy ${Math.round(role.utilization * 100)}% of the time at the predicted throughput`;
-  const size = `${counted(processesOf([role]), 'process', 'processes')}${use}`;
+  const size = `${counted(nodeCount([role]), 'process', 'processes')}${use}`;
   let history = `was ${originText(role)}`;
   if (steps.length === 0) history = 'is unchanged';
   else if (document.original.roles.some(({ name }) => name === roleName)) history = 'was changed';

@@ -100,9 +100,6 @@ function unmatchedText({ search }: PlanDocument, name: string, where: string): s
   if (search.rules[name] !== undefined && serviceRules.some((each) => each.name === name)) {
     return `${subject}, because no better plan within the machine limit uses it.`;
   }
-  if (serviceRules.some((each) => each.name === name && each.fuses)) {
-    return `${subject}: it needs a replicated role, and \`--machines\`, \`--cores\` or a cost other than speed.`;
-  }
   if (name === 'relay') return `${subject}: no process there has a fixed address for clients.`;
   if (rule?.kind === 'program') {
     return `${subject}: no clause there has the form that it rewrites. It relies on this: ${rule.theorem}.`;

@@ -9,7 +9,9 @@ import type { PlanDocument } from '../../../language/plan/document.ts';
 import {
   failureText,
   gainText,
+  isChanged,
   meetsRequest,
+  sharingText,
   whyUnchanged,
 } from '../../../language/plan/wording.ts';
 import { Toggle } from './controls.tsx';
@@ -23,7 +25,7 @@ export function PlanView({ plan, argument }: ViewProps) {
   const [showsIdleChannels, setShowsIdle] = useState(false);
   const [side, role] = argument.split('/');
   const after = summarize(plan.plan, plan.plan.channels);
-  const hasSteps = plan.trace.length > 0;
+  const hasChanges = isChanged(plan);
   const changed = roleChanges(plan).flatMap((each) =>
     each.kind === 'changed' ? [each.role.name] : [],
   );
@@ -44,7 +46,7 @@ export function PlanView({ plan, argument }: ViewProps) {
       )}
       <div class="beside">
         <DeploymentDiagram title="Original" deployment={plan.original} {...shared('original')} />
-        {hasSteps && (
+        {hasChanges && (
           <DeploymentDiagram
             title="Plan"
             deployment={after}
@@ -75,9 +77,9 @@ export function PlanView({ plan, argument }: ViewProps) {
 
 /** The verdict on a plan, in lower case. */
 export function headline(document: PlanDocument): string {
-  const { original, plan, trace } = document;
+  const { original, plan } = document;
   if (!meetsRequest(document)) return failureText(document);
-  if (trace.length === 0) return 'no better plan was found';
+  if (!isChanged(document)) return 'no better plan was found';
   return `${gainText(document)} on ${counted(plan.machines, 'machine')} (was ${original.machines})`;
 }
 
@@ -91,12 +93,12 @@ function designActions({ groups = [] }: PlanDocument['plan']): readonly string[]
 
 /** Says what limits the original, what the plan does about it, and what limits the plan. */
 function explanation(document: PlanDocument): string {
-  const { original, plan, trace } = document;
+  const { original, plan } = document;
   const [before, after] = [original, plan].map(
     (each) => `\`${each.predicted.bottleneck}\`, with ${microseconds(timeOf(each))} per command`,
   );
   if (!meetsRequest(document)) return `The original is shown. Its busiest process is ${before}.`;
-  if (trace.length === 0)
+  if (!isChanged(document))
     return `The busiest process is ${before}. ${whyUnchanged(document) ?? ''}`;
   const known = new Map(original.roles.map((role) => [role.name, role.instances]));
   // A role that a design adds, such as the batcher, has no work in the original.
@@ -107,7 +109,8 @@ function explanation(document: PlanDocument): string {
   const english = new Intl.ListFormat('en');
   const list = origins.length > 4 ? `${origins.length} roles` : english.format(origins);
   const spreads = origins.length === 0 ? [] : [`spreads the work of ${list} over more processes`];
-  const actions = [...designActions(plan), ...spreads];
+  const sharing = sharingText(document);
+  const actions = [...designActions(plan), ...spreads, ...(sharing ? [`lets ${sharing}`] : [])];
   const action = actions.length === 0 ? 'changes the messages' : english.format(actions);
   return `The original is limited by ${before}. The plan ${action}. Its busiest process is ${after}.`;
 }

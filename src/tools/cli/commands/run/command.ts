@@ -84,7 +84,9 @@ export async function runCommand(
     );
   }
   const isAlone = !existsSync(folder) && startHttp === null;
-  const colocation = isReplicated && read.value.document === undefined ? colocate(program) : [];
+  const isColocated =
+    read.value.document === undefined ? isReplicated : program.hosts !== undefined;
+  const colocation = isColocated ? colocate(program) : [];
   const events: DeploymentEvent[] = [];
   let supervisor: Running;
   try {
