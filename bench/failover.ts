@@ -31,7 +31,7 @@ const afterMs = 7000;
 
 /** Puts load on the store, and returns the member of `leading` that sends the most under it. */
 async function findLeader(lab: Lab, store: PaxosStore, leading: string): Promise<number> {
-  const parts = lab.nodesOf('paxos').filter(({ role }) => role.startsWith(leading));
+  const parts = lab.nodes().filter(({ role }) => role.startsWith(leading));
   const sent: number[] = [];
   const count = async (sign: number): Promise<void> => {
     for (const { name, member } of parts) {
@@ -49,16 +49,14 @@ async function findLeader(lab: Lab, store: PaxosStore, leading: string): Promise
 
 await Lab.run(async (lab) => {
   const [file = 'paxos.ir'] = positionals;
-  const store = await lab.startPaxos('paxos', existsSync(file) ? resolve(file) : file);
-  const hasProposers = lab.nodesOf('paxos').some(({ role }) => role === 'proposer');
+  const store = await lab.startPaxos(existsSync(file) ? resolve(file) : file);
+  const hasProposers = lab.nodes().some(({ role }) => role === 'proposer');
   const leading = hasProposers ? 'proposer' : 'store';
   const gaps: number[] = [];
   console.log(headerLines(['killed', 'longest time without an answer', 'failed requests']));
   while (gaps.length < Number(values.kills)) {
     const member = await eventually('the members are up', () => findLeader(lab, store, leading));
-    const leader = lab
-      .nodesOf('paxos')
-      .find((node) => node.role === leading && node.member === member);
+    const leader = lab.nodes().find((node) => node.role === leading && node.member === member);
     const { name, pid } = defined(leader, 'the plan keeps the name of the leading role');
     const running = loadFor(store, { ...load, seconds: (beforeMs + afterMs) / 1000 });
     await sleep(beforeMs);

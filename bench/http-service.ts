@@ -1,4 +1,4 @@
-/** What `peers.ts` and `failover.ts` share: Paxos behind its gateway, and an HTTP load generator. */
+/** What `peers.ts` and `failover.ts` share: Paxos over HTTP, and a load generator. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -15,6 +15,7 @@ import type { Address } from '../src/service/wire/stream.ts';
 
 const cli = fileURLToPath(new URL('../dist/src/tools/cli/main.js', import.meta.url));
 const host = '127.0.0.1';
+const dataFolder = 'data';
 const startMs = 90_000;
 
 export interface Post {
@@ -28,9 +29,8 @@ export interface HttpStore {
   readonly headers: Readonly<Record<string, string>>;
   readonly put: (key: number, value: string) => Post;
   readonly get: (key: number) => Post;
-  /** The ids of all its processes at their start, and that of its gateway if it has one. */
+  /** The processes that were started for it. They may have children. */
   readonly pids: readonly number[];
-  readonly gateway?: number;
 }
 
 export interface PaxosStore extends HttpStore {
@@ -70,48 +70,48 @@ export class Lab {
     return defined(child.pid, `${command} starts`);
   }
 
-  /** Optimizes Paxos with the default settings, and returns the plan's path. */
-  optimizePaxos(): string {
-    const args = [cli, 'paxos.ir', '-o', 'plan.json'];
+  /** Optimizes Paxos for this many machines, and returns the plan's path. */
+  optimizePaxos(machines: number): string {
+    const args = [cli, 'paxos.ir', `--machines=${machines}`, '--out=plan.json'];
     execFileSync(process.execPath, args, { cwd: this.folder, stdio: 'ignore' });
     return join(this.folder, 'plan.json');
   }
 
-  /** Starts `run` and `gateway` with their defaults, which include TLS and flushing to disk. */
-  async startPaxos(name: string, file: string): Promise<PaxosStore> {
-    const folder = join(this.folder, name);
-    const peersFile = join(folder, 'peers.json');
-    this.start(name, process.execPath, [cli, 'run', file, '--fixed', '--folder', folder]);
-    const peers = await eventually(`${name} starts`, async () => {
-      const names = this.nodesOf(name).map((node) => node.name);
-      const parsed = parsePeers(readFileSync(peersFile, 'utf8'), names);
-      if (parsed.kind === 'err') throw new Error(parsed.error);
-      return parsed.value;
-    });
+  /** Starts `run` with its defaults, which include TLS, sessions and flushing to disk. */
+  async serve(file: string, ...flags: readonly string[]): Promise<HttpStore> {
     const [port = 0] = await freePorts(1);
     const token = randomUUID();
-    const identity = join(folder, 'credentials', 'clients', 'gateway-0');
-    const flags = ['--peers', peersFile, '--credentials', identity, '--listen', `${host}:${port}`];
-    const args = [cli, 'gateway', file, ...flags];
-    const gateway = this.start(`${name}-gateway`, process.execPath, args, { COMPART_TOKEN: token });
-    const nodes = [...peers].flatMap(([node, { metrics }]) =>
-      metrics === null ? [] : [[node, metrics] as const],
-    );
-    const store: Omit<PaxosStore, 'pids'> = {
+    const args = [cli, 'run', file, `--folder=${dataFolder}`, `--http=${port}`, ...flags];
+    const store: HttpStore = {
       port,
       headers: { authorization: `Bearer ${token}` },
       put: (k, v) => ({ path: '/v1/put', body: JSON.stringify({ k, v }) }),
       get: (k) => ({ path: '/v1/get', body: JSON.stringify({ k }) }),
-      metrics: new Map(nodes),
-      gateway,
+      pids: [this.start('run', process.execPath, args, { COMPART_TOKEN: token })],
     };
-    await eventually(`${name} answers`, () => post(store, store.put(0, 'first'), false));
-    return { ...store, pids: [...new Set(this.nodesOf(name).map(({ pid }) => pid)), gateway] };
+    await eventually(`${file} answers`, () => post(store, store.put(0, 'first'), false));
+    return store;
   }
 
-  /** Returns the nodes of a deployment as they are now. */
-  nodesOf(name: string): readonly { name: string; role: string; member: number; pid: number }[] {
-    return JSON.parse(readFileSync(join(this.folder, name, 'deployment.json'), 'utf8')).nodes;
+  /** Starts a fixed deployment, whose nodes can be watched and killed. */
+  async startPaxos(file: string): Promise<PaxosStore> {
+    const store = await this.serve(file, '--fixed');
+    const names = this.nodes().map((node) => node.name);
+    const peers = parsePeers(this.#read('peers.json'), names);
+    if (peers.kind === 'err') throw new Error(peers.error);
+    const nodes = [...peers.value].flatMap(([node, { metrics }]) =>
+      metrics === null ? [] : [[node, metrics] as const],
+    );
+    return { ...store, metrics: new Map(nodes) };
+  }
+
+  /** Returns the nodes of that deployment as they are now. */
+  nodes(): readonly { name: string; role: string; member: number; pid: number }[] {
+    return JSON.parse(this.#read('deployment.json')).nodes;
+  }
+
+  #read(file: string): string {
+    return readFileSync(join(this.folder, dataFolder, file), 'utf8');
   }
 
   async #stop(): Promise<void> {
