@@ -64,13 +64,13 @@ export interface ClientEnvironment {
 }
 
 export interface CallOptions {
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** Sends the request only to this member of the receiving role. */
-  readonly member?: number;
+  readonly member?: number | undefined;
   /** On whose behalf the call is made. The nodes trust a client with this, as they do a gateway. */
   readonly caller?: string;
   /** Calls of one caller with the same key execute once, and get the same reply, from any process. */
-  readonly idempotencyKey?: string;
+  readonly idempotencyKey?: string | undefined;
   /** Is asked before each attempt, and regularly. True ends the call as `interrupted`. */
   readonly isAbandoned?: () => boolean;
 }

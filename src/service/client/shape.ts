@@ -266,13 +266,14 @@ export function dataOf(shape: Shape, value: Value): unknown {
   switch (shape.kind) {
     case 'enum':
       return shape.variants[value as number] ?? value;
-    case 'record':
+    case 'record': {
+      const entries: [string, unknown][] = [];
+      for (const [at, { name, type }] of shape.fields.entries()) {
+        if (isVisible(type)) entries.push([name, dataOf(type, parts[at] as Value)]);
+      }
       // `fromEntries` defines properties, so that even a column `__proto__` becomes a field.
-      return Object.fromEntries(
-        shape.fields.flatMap(({ name, type }, at) =>
-          isVisible(type) ? [[name, dataOf(type, parts[at] as Value)]] : [],
-        ),
-      );
+      return Object.fromEntries(entries);
+    }
     case 'tuple':
       return shape.items.flatMap((item, at) =>
         isVisible(item) ? [dataOf(item, parts[at] as Value)] : [],

@@ -4,6 +4,7 @@
  */
 
 import { type IncomingMessage, type Server, type ServerResponse, STATUS_CODES } from 'node:http';
+import { at } from '../../base/assert.ts';
 import { Budget } from './budget.ts';
 
 type Socket = IncomingMessage['socket'];
@@ -26,9 +27,8 @@ const parserStatuses: Readonly<Record<string, number>> = {
 export class Admission {
   readonly #strangers: Budgets;
   readonly #callers: Budgets;
-  /** The connections that have presented the token, and those that await the end of a call. */
-  readonly #trusted = new WeakSet<Socket>();
-  readonly #calling = new WeakSet<object>();
+  /** The connections that have presented the token, and whether each awaits the end of a call. */
+  readonly #trusted = new WeakMap<object, boolean>();
 
   /** A process without free file descriptors accepts nobody, so each class gets a third of them. */
   constructor(filesMax: number) {
@@ -55,7 +55,7 @@ export class Admission {
     server.on('clientError', ({ code = '' }: NodeJS.ErrnoException, socket) => {
       const status = parserStatuses[code] ?? 400;
       const head = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\n\r\n`;
-      if (socket.writable && !this.#calling.has(socket)) socket.write(head);
+      if (socket.writable && !this.#trusted.get(socket)) socket.write(head);
       socket.destroy();
     });
   }
@@ -63,32 +63,35 @@ export class Admission {
   /** Calls `serve` once all earlier requests of the connection have their responses. */
   admit(response: ServerResponse, hasToken: boolean, serve: () => void): void {
     const { req: request } = response;
-    const { socket, headers, rawHeaders, url = '' } = request;
+    const { socket } = request;
     if (socket.destroyed) return;
     if (hasToken && !this.#trusted.has(socket)) {
       this.#strangers.connections.release(socket);
-      this.#trusted.add(socket);
+      this.#trusted.set(socket, false);
       this.#callers.connections.charge(socket, 1, () => socket.destroy());
     }
-    const { bytes } = this.#budgetsOf(socket);
-    request.on('close', () => bytes.release(request));
     // Node.js assigns the socket to a pipelined response when the previous one has been written.
     if (response.socket !== null) {
       serve();
       return;
     }
     response.once('socket', () => setImmediate(() => socket.destroyed || serve()));
+    const { headers, rawHeaders, url = '' } = request;
     const announced = headers['transfer-encoding']
       ? Infinity
       : Number(headers['content-length'] ?? 0);
     const head = url.length + rawHeaders.join('').length + rawHeaders.length * 32;
     const size = requestOverhead + head + Math.min(announced, readAheadBytes);
+    const { bytes } = this.#budgetsOf(socket);
+    request.on('close', () => bytes.release(request));
     bytes.charge(request, size, () => socket.destroy());
   }
 
-  /** Accounts for a chunk of a body. `evict` must respond, and drop all chunks. */
-  buffered(request: IncomingMessage, chunk: Buffer, evict: () => void): void {
-    this.#callers.bytes.charge(request, chunk.length + chunkOverhead, evict);
+  /** Accounts for the latest chunk of an incomplete body. `evict` must respond, and drop all chunks. */
+  buffered(request: IncomingMessage, chunks: readonly Buffer[], evict: () => void): void {
+    const { bytes } = this.#callers;
+    if (chunks.length === 1) request.on('close', () => bytes.release(request));
+    bytes.charge(request, at(chunks, chunks.length - 1).length + chunkOverhead, evict);
   }
 
   /** Protects the connection until the response. Returns false if it has been closed already. */
@@ -96,8 +99,8 @@ export class Admission {
     this.#callers.bytes.release(request);
     // Node.js goes on parsing requests after a response has ended the connection.
     if (!request.socket.writable) return false;
-    this.#callers.connections.release(request.socket);
-    this.#calling.add(request.socket);
+    this.#callers.connections.clear(request.socket);
+    this.#trusted.set(request.socket, true);
     return true;
   }
 
@@ -108,9 +111,9 @@ export class Admission {
     const { connections, bytes } = this.#budgetsOf(socket);
     bytes.release(request);
     if (socket.destroyed) return;
-    connections.release(socket);
+    connections.clear(socket);
     connections.charge(socket, 1, () => socket.destroy());
-    this.#calling.delete(socket);
+    if (this.#trusted.has(socket)) this.#trusted.set(socket, false);
     if (writableLength === 0) return;
     response.on('close', () => bytes.release(response));
     bytes.charge(response, writableLength, () => socket.destroy());

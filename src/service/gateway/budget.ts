@@ -18,27 +18,47 @@ export class Budget {
 
   /** Adds to what `holder` has, which keeps its age. A single holder may exceed the limit. */
   charge(holder: object, amount: number, evict: () => void): void {
-    const { amount: earlier, since } = this.#holds.get(holder) ?? { amount: 0, since: this.#clock };
-    this.#holds.set(holder, { holder, amount: earlier + amount, since, evict });
+    const hold = this.#holds.get(holder) ?? { holder, amount: 0, since: 0, evict };
+    if (hold.amount === 0) hold.since = this.#clock;
+    hold.amount += amount;
+    hold.evict = evict;
+    this.#holds.set(holder, hold);
     this.#total += amount;
     this.#clock += amount;
-    const cost = (hold: Hold): number => hold.amount * (this.#clock - hold.since);
-    while (this.#total > this.#max && this.#holds.size > 1) {
-      const worst = [...this.#holds.values()].reduce((a, b) => (cost(b) > cost(a) ? b : a));
-      this.release(worst.holder);
-      worst.evict();
-    }
+    if (this.#total > this.#max) this.#evictExcess();
   }
 
   release(holder: object): void {
-    this.#total -= this.#holds.get(holder)?.amount ?? 0;
+    this.clear(holder);
     this.#holds.delete(holder);
+  }
+
+  /**
+   * Like `release`, for a holder that will be charged again. A map that loses and gains an entry
+   * for each request leaves much garbage in the old generation.
+   */
+  clear(holder: object): void {
+    const hold = this.#holds.get(holder);
+    if (hold === undefined) return;
+    this.#total -= hold.amount;
+    hold.amount = 0;
+  }
+
+  #evictExcess(): void {
+    const cost = (hold: Hold): number => hold.amount * (this.#clock - hold.since);
+    while (this.#total > this.#max) {
+      const holds = [...this.#holds.values()].filter(({ amount }) => amount > 0);
+      if (holds.length === 1) return;
+      const worst = holds.reduce((a, b) => (cost(b) > cost(a) ? b : a));
+      this.release(worst.holder);
+      worst.evict();
+    }
   }
 }
 
 interface Hold {
   readonly holder: object;
-  readonly amount: number;
-  readonly since: number;
-  readonly evict: () => void;
+  amount: number;
+  since: number;
+  evict: () => void;
 }

@@ -5,6 +5,7 @@
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
+import { at } from '../../base/assert.ts';
 import { memoized } from '../../base/memoized.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { requestBytesMax } from '../../engine/exec/message-limits.ts';
@@ -20,7 +21,7 @@ import { parseBody } from './json.ts';
 import { GatewayMetrics, type MoreMetrics } from './metrics.ts';
 import { errorStatus, type GatewayErrorCode, openApiDocument, pathOf } from './openapi.ts';
 import { type FindAbsent, Readiness, waitAtMost } from './readiness.ts';
-import { callerOf } from './tokens.ts';
+import { authenticator } from './tokens.ts';
 
 export interface GatewayOptions {
   /** The gateway closes the client when it stops. */
@@ -130,6 +131,7 @@ class Routes {
   readonly #loggedAt = new Map<GatewayErrorCode, number>();
   readonly #admission: Admission;
   readonly #readiness: Readiness;
+  readonly #callerOf: ReturnType<typeof authenticator>;
   /** The scrape in progress, which concurrent requests share. */
   #scrape: Promise<string> | null = null;
   isStopping = false;
@@ -138,6 +140,7 @@ class Routes {
     const { client } = options;
     this.#options = options;
     this.#admission = admission;
+    this.#callerOf = authenticator(options.token);
     this.#readiness = new Readiness(client, options.findAbsent);
     this.#metrics = new GatewayMetrics(() => client.statistics());
   }
@@ -149,7 +152,7 @@ class Routes {
   handle(request: IncomingMessage, response: ServerResponse): void {
     // Node.js drops the requests that arrive with an upgrade, so later responses would not match.
     if (request.headers.upgrade !== undefined) response.setHeader('connection', 'close');
-    const named = callerOf(request.headers.authorization, this.#options.token);
+    const named = this.#callerOf(request.headers.authorization);
     const caller = named !== null && this.#options.client.isRevoked(named) ? null : named;
     this.#admission.admit(response, caller !== null, () => this.#route(request, response, caller));
   }
@@ -158,8 +161,9 @@ class Routes {
     const { url = '', method } = request;
     const mark = url.indexOf('?');
     const path = mark === -1 ? url : url.slice(0, mark);
+    const { channels } = this.#routes;
     const channel =
-      this.#routes.channels.get(path.replace(/%../g, (byte) => byte.toUpperCase())) ?? '';
+      channels.get(path) ?? channels.get(path.replace(/%../g, (byte) => byte.toUpperCase())) ?? '';
     const exchange = { request, response, channel, began: systemClock.now() };
     const reject = (thrown: unknown): void => this.#reject(exchange, thrown);
     if (!path.startsWith('/v1/')) {
@@ -167,7 +171,7 @@ class Routes {
     } else if (caller === null) {
       this.#fail(exchange, 'unauthorized', 'send the header "Authorization: Bearer TOKEN"');
     } else if (channel === '') {
-      const known = [...this.#routes.channels.keys()].join(', ');
+      const known = [...channels.keys()].join(', ');
       this.#fail(exchange, 'unknown-channel', `there is no ${quoted(path)}; there are ${known}`);
     } else if (method !== 'POST') {
       response.setHeader('allow', 'POST');
@@ -190,7 +194,12 @@ class Routes {
     const { request } = exchange;
     const chunks: Buffer[] = [];
     let bytes = 0;
-    const onEnd = (): void => onBody(Buffer.concat(chunks.splice(0)));
+    const announced = Number(request.headers['content-length']);
+    const onEnd = (): void => {
+      const body = chunks.length === 1 ? at(chunks, 0) : Buffer.concat(chunks);
+      chunks.length = 0;
+      onBody(body);
+    };
     const refuse = (code: GatewayErrorCode, message: string): void => {
       request.off('data', onData).off('end', onEnd);
       chunks.length = 0;
@@ -201,24 +210,34 @@ class Routes {
     const onData = (chunk: Buffer): void => {
       chunks.push(chunk);
       bytes += chunk.length;
-      if (bytes <= limits.bodyBytesMax) this.#admission.buffered(request, chunk, evict);
-      else refuse('too-large', `the body has more than ${limits.bodyBytesMax} bytes`);
+      if (bytes > limits.bodyBytesMax)
+        refuse('too-large', `the body has more than ${limits.bodyBytesMax} bytes`);
+      else if (bytes !== announced) this.#admission.buffered(request, chunks, evict);
     };
     request.on('data', onData).on('end', onEnd);
   }
 
   async #call(exchange: Exchange, body: Buffer, query: string, caller: string): Promise<void> {
-    const options = { caller, ...callOptions(query), ...headerOptions(exchange.request) };
-    const input = parseBody(body, { allowsFractions: this.#routes.methods.has(exchange.channel) });
-    if (!this.#admission.beginCall(exchange.request)) return;
-    const sentAt = systemClock.now();
+    const { request, channel } = exchange;
     const { client } = this.#options;
-    // A request may have been admitted before the gateway knew of the revocation, as at its start.
-    const isAbandoned = (): boolean => client.isRevoked(caller) || options.isAbandoned?.() === true;
-    const output = await client.call(exchange.channel, input, { ...options, isAbandoned });
+    const timeoutMs = waitOf(request);
+    // Spreading these options would take a tenth of the request's time.
+    const options: CallOptions = {
+      caller,
+      member: memberOf(query),
+      idempotencyKey: request.headers['idempotency-key']?.toString(),
+      timeoutMs,
+      // A request may have been admitted before the gateway knew of the revocation, as at its start.
+      isAbandoned: () =>
+        client.isRevoked(caller) || (timeoutMs !== undefined && request.socket.destroyed),
+    };
+    const input = parseBody(body, { allowsFractions: this.#routes.methods.has(channel) });
+    if (!this.#admission.beginCall(request)) return;
+    const sentAt = systemClock.now();
+    const output = await client.call(channel, input, options);
     if (output !== undefined) this.#readiness.handleReply(sentAt);
     // Nothing tells when a one-way request takes effect, so the next request could overtake it.
-    else if (!waivesOrder(exchange.request)) exchange.response.setHeader('connection', 'close');
+    else if (!waivesOrder(request)) exchange.response.setHeader('connection', 'close');
     this.#respond(exchange, output === undefined ? 202 : 200, output ?? {});
   }
 
@@ -296,25 +315,17 @@ function waivesOrder({ headers: { prefer } }: IncomingMessage): boolean {
   return /(^|,)\s*respond-async\s*($|[,;])/i.test(String(prefer));
 }
 
-/** Reads `Idempotency-Key`, and the preference `wait` of RFC 7240. */
-function headerOptions({
-  headers: { prefer = '', 'idempotency-key': key },
-  socket,
-}: IncomingMessage): CallOptions {
+/** Returns the preference `wait` of RFC 7240 in milliseconds. */
+function waitOf({ headers: { prefer } }: IncomingMessage): number | undefined {
+  if (prefer === undefined) return undefined;
   const [, seconds] = /(?:^|,)\s*wait=([1-9]\d*)/i.exec(String(prefer)) ?? [];
-  return {
-    ...(key !== undefined && { idempotencyKey: String(key) }),
-    ...(seconds !== undefined && {
-      timeoutMs: Math.min(Number(seconds) * 1000, limits.waitMaxMs),
-      isAbandoned: () => socket.destroyed,
-    }),
-  };
+  return seconds === undefined ? undefined : Math.min(Number(seconds) * 1000, limits.waitMaxMs);
 }
 
 /** Throws `ClientError`. */
-function callOptions(query: string): CallOptions {
-  if (query === '') return {};
+function memberOf(query: string): number | undefined {
+  if (query === '') return undefined;
   const [, digits] = /^member=(\d{1,9})$/.exec(query) ?? [];
-  if (digits !== undefined) return { member: Number(digits) };
+  if (digits !== undefined) return Number(digits);
   throw new ClientError('invalid-value', 'the only query parameter is member=NUMBER');
 }

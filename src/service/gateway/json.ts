@@ -7,6 +7,9 @@ import { quoted } from '../client/shape.ts';
 /** In valid JSON, this matches each string, and each number with its three parts. */
 const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?/g;
 
+/** Only a text with a fraction, an exponent or a long number needs the closer look. */
+const mayRound = /\d[.eE]|\d{16}/;
+
 /**
  * An empty body is an empty object. Every number must be an integer as it is written, because
  * `JSON.parse` rounds `1.0000000000000001` to 1. Large integers are left to the client's check.
@@ -20,6 +23,7 @@ export function parseBody(
   if (!isUtf8(body)) throw new SyntaxError('it is not UTF-8');
   const text = body.toString();
   const input: unknown = text === '' ? {} : JSON.parse(text);
+  if (!mayRound.test(text)) return input;
   for (const match of text.matchAll(stringOrNumber)) {
     const [token, whole = '', fraction = '', exponent = '0'] = match;
     const point = Math.max(whole.length + Number(exponent), 0);

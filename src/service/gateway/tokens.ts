@@ -14,15 +14,23 @@ export function tokenOf(caller: string, secret: string): string {
   return `${caller}.${createHmac('sha256', secret).update(`caller ${caller}`).digest('hex')}`;
 }
 
-/** Returns the name that an `Authorization` header proves, or null if it proves none. */
-export function callerOf(header: string | undefined, secret: string): string | null {
-  if (header?.slice(0, 7).toLowerCase() !== 'bearer ') return null;
-  const given = header.slice(7);
-  if (isSameToken(given, secret)) return administrator;
-  const caller = given.slice(0, given.lastIndexOf('.'));
-  return callerNamePattern.test(caller) && isSameToken(given, tokenOf(caller, secret))
-    ? caller
-    : null;
+/** The most tokens that are remembered. Computing one takes longer than the rest of a request. */
+const knownMax = 10_000;
+
+/** Returns a function that gives the name that an `Authorization` header proves, or else null. */
+export function authenticator(secret: string): (header: string | undefined) => string | null {
+  const known = new Map<string, string>();
+  return (header) => {
+    if (header?.slice(0, 7).toLowerCase() !== 'bearer ') return null;
+    const given = header.slice(7);
+    if (isSameToken(given, secret)) return administrator;
+    const caller = given.slice(0, given.lastIndexOf('.'));
+    if (!callerNamePattern.test(caller)) return null;
+    const expected = known.get(caller) ?? tokenOf(caller, secret);
+    if (!isSameToken(given, expected)) return null;
+    if (known.size < knownMax) known.set(caller, expected);
+    return caller;
+  };
 }
 
 /** The comparison needs equal lengths. It runs in any case, so that its time reveals nothing. */

@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
-import { callerOf, tokenOf } from '../../../src/service/gateway/tokens.ts';
+import { authenticator, tokenOf } from '../../../src/service/gateway/tokens.ts';
 import { root } from '../../support/files.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
 import { freshFolder, run } from '../../tools/cli/support.ts';
@@ -29,14 +29,12 @@ test('a token proves one name, under one secret', async () => {
   writeFileSync('secret', 'one\n');
   const token = (await run('token', 'ann@a.b', '--token-file', 'secret')).out.trim();
   const given = [token, 'one', token.replace('ann', 'bob'), tokenOf('ann', 'two'), 'ann.', ''];
-  expect(given.map((each) => callerOf(`Bearer ${each}`, 'one'))).toEqual([
-    'ann@a.b',
-    'admin',
-    null,
-    null,
-    null,
-    null,
-  ]);
+  const callerOf = authenticator('one');
+  // The second round meets the token that the first has remembered.
+  for (const round of [given, given]) {
+    const names = [...round, tokenOf('ann@a.b', 'two')].map((each) => callerOf(`Bearer ${each}`));
+    expect(names).toEqual(['ann@a.b', 'admin', null, null, null, null, null]);
+  }
   expect(await run('token', 'a b', '--token-file', 'secret')).toMatchObject({
     status: 2,
     err: expect.stringContaining('CF0063'),
