@@ -67,6 +67,8 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
   'node:os': ['src/tools/cli/', 'src/proof/smt/solver.ts'],
   'node:worker_threads': [
     'src/proof/smt/z3-',
+    'src/service/runtime/host-process.ts',
+    'src/service/runtime/node-thread.ts',
     'src/service/runtime/runaway-calls.ts',
     'src/tools/cli/',
   ],

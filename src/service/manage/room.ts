@@ -45,10 +45,11 @@ export function requireRoom(
   footprints: readonly Footprint[],
   owners: readonly number[],
   room: GroupRoom,
-  { colocation }: Pick<Release, 'colocation'>,
+  { colocation, service }: Pick<Release, 'colocation' | 'service'>,
 ): void {
-  // The replicas of a class have a heap of their own.
-  const sharesHeap = room.sharesHosts === true && colocation?.includes(null) === false;
+  // Each replica of a class has a thread, and with it a heap of its own.
+  const isClass = service.requests.some(({ method }) => method !== undefined);
+  const sharesHeap = room.sharesHosts === true && colocation?.includes(null) === false && !isClass;
   const groups = [...new Set(owners)];
   const byGroup = groupBy(footprints, ({ bucket }) => (bucket === null ? null : owners[bucket]));
   const free: Room = { ...room, memory: Math.max(0, room.memory - reservedHeap) };

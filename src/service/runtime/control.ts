@@ -16,6 +16,8 @@ export interface StartNode {
   readonly settings: NodeSettings;
   /** The node's name in the log of its host, which may have nodes of several groups. */
   readonly label: string;
+  /** True if the node calls embedded code, which may run away (`node-thread.ts`). */
+  readonly needsThread: boolean;
   /** Interval between status reports. */
   readonly statusMs: number;
 }
@@ -23,10 +25,10 @@ export interface StartNode {
 /** One metric with its series, as `Registry.getMetricsAsJSON` returns it. */
 export type MetricObject = MetricObjectWithValues<MetricValue<string>>;
 
-export type ToNode = StartNode | NodeOrder;
+export type ToNode = StartNode | NodeCommand;
 
 /** A message to a node that has been started. */
-export type NodeOrder =
+export type NodeCommand =
   | { readonly kind: 'peers'; readonly addresses: readonly (Address | null)[] }
   /** Requests a status report now. */
   | { readonly kind: 'report' }

@@ -17,8 +17,8 @@ interface Lock {
  * Throws if the folder is in use or is not writable.
  */
 export function lockFolder(folder: string): () => void {
-  const own = join(folder, `lock-${process.pid}-${startOf(process.pid)}`);
-  const unlock = (): void => rmSync(own, { force: true });
+  const own = ownLock(folder);
+  const unlock = (): void => unlockFolder(folder);
   const inUse = (pid: number): Error => new Error(`it is in use by process ${pid}`);
   const earlier = lockHolder(folder);
   if (earlier !== null) throw inUse(earlier);
@@ -31,6 +31,15 @@ export function lockFolder(folder: string): () => void {
   }
   for (const { file } of others) rmSync(file, { force: true });
   return unlock;
+}
+
+/** Removes the lock of this process, if there is one. */
+export function unlockFolder(folder: string): void {
+  rmSync(ownLock(folder), { force: true });
+}
+
+function ownLock(folder: string): string {
+  return join(folder, `lock-${process.pid}-${startOf(process.pid)}`);
 }
 
 /** Returns the id of a running process that has locked a folder, or null. */

@@ -1,10 +1,12 @@
 /**
  * The entry point of a host under `optimize run`: one process that serves any nodes of any groups
- * (ADR 67). It gets them from the supervisor, reports to it, and exits when it disconnects.
+ * (ADR 67). It gets them from the supervisor, reports to it, and exits when it disconnects. A thread of
+ * `node-thread.ts` runs this module too, and its host stands in for the supervisor.
  */
 
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { invariant } from '../../base/assert.ts';
 import { LocalNetwork } from '../wire/local-network.ts';
 import { systemClock, wallClockMs } from '../wire/sockets.ts';
@@ -12,23 +14,22 @@ import {
   CHILD_FLAG,
   type FromHost,
   type FromNode,
-  type NodeOrder,
+  type NodeCommand,
   type StartNode,
   type ToHost,
 } from './control.ts';
 import { type Logger, newLogger } from './logger.ts';
 import { cpuUs } from './metrics.ts';
+import { NodeThread } from './node-thread.ts';
 import { type NodeFailure, type ServedNode, serveNode, v8Flags } from './serve-node.ts';
 import { Throttle } from './throttle.ts';
 
 /** The path of this module. */
 export const HOST_ENTRY: string = fileURLToPath(import.meta.url);
 
-/** The time that the sockets of a stopped node get to send its last replies. */
-const lingerMs = 20;
-
 /** By the number that the supervisor has given them. */
 const nodes = new Map<number, HostedNode>();
+const threads = new Map<number, NodeThread>();
 const network = new LocalNetwork();
 const throttle = new Throttle(systemClock, () => cpuUs() / 1000);
 const neverNotified = new Int32Array(new SharedArrayBuffer(4));
@@ -42,7 +43,12 @@ function runThrottled(call: () => void): void {
 
 /** Resolves once the message has left, or cannot leave. */
 function sendToSupervisor(message: FromHost): Promise<unknown> {
+  if (parentPort !== null) return Promise.resolve(parentPort.postMessage(message));
   return new Promise((resolve) => process.send?.(message, resolve));
+}
+
+function readUsage() {
+  return { cpuUs: cpuUs(), residentBytes: process.memoryUsage.rss(), atMs: wallClockMs() };
 }
 
 /** A node that fails or stops leaves the host, and the other nodes go on. */
@@ -59,7 +65,7 @@ class HostedNode {
     this.#started = this.#start(message);
   }
 
-  handle(message: NodeOrder): void {
+  handle(message: NodeCommand): void {
     switch (message.kind) {
       case 'peers':
         this.#served?.runner.setPeers(message.addresses);
@@ -81,9 +87,8 @@ class HostedNode {
     }
   }
 
-  report(): void {
+  report(usage = readUsage()): void {
     if (this.#served === null) return;
-    const usage = { cpuUs: cpuUs(), residentBytes: process.memoryUsage.rss(), atMs: wallClockMs() };
     void this.#send({ kind: 'status', status: { ...this.#served.runner.status(), ...usage } });
   }
 
@@ -97,7 +102,6 @@ class HostedNode {
     this.#stopped ??= this.#started.then(async () => {
       await this.#served?.stop();
       this.report();
-      await new Promise((resolve) => setTimeout(resolve, lingerMs));
     });
     return this.#stopped;
   }
@@ -112,6 +116,7 @@ class HostedNode {
       defer: (call) => setImmediate(runThrottled, call),
       onChange: () => this.report(),
       onFailed: fail,
+      ...(parentPort && { watch: { calls: workerData, abort: () => process.exit(1) } }),
     });
     if (served.kind === 'err') return fail(served.error);
     this.#served = served.value;
@@ -131,40 +136,56 @@ class HostedNode {
 }
 
 function handleControlMessage({ node, message }: ToHost): void {
-  if (message.kind === 'start') nodes.set(node, new HostedNode(node, message));
-  else nodes.get(node)?.handle(message);
+  if (message.kind !== 'start') (nodes.get(node) ?? threads.get(node))?.handle(message);
+  else if (message.needsThread && parentPort === null) void runInThread(node, message);
+  else nodes.set(node, new HostedNode(node, message));
+}
+
+async function runInThread(node: number, message: StartNode): Promise<void> {
+  const thread = new NodeThread(HOST_ENTRY, node, message, sendToSupervisor);
+  threads.set(node, thread);
+  await thread.ended;
+  threads.delete(node);
+  await sendToSupervisor({ node, message: null });
 }
 
 /** One timer serves all nodes, because waking up is most of what an idle host costs. */
 function startReports({ message }: ToHost): void {
   invariant(message.kind === 'start', 'the first message starts a node');
   setInterval(() => {
-    for (const node of nodes.values()) node.report();
+    const usage = readUsage();
+    for (const node of nodes.values()) node.report(usage);
   }, message.statusMs).unref();
 }
 
-/** Calls `action` for all nodes, and then ends the process. */
-async function exitAfter(action: (node: HostedNode) => Promise<unknown>, status: number) {
-  await Promise.all(Array.from(nodes.values(), action));
-  process.exit(status);
+async function stopAndExit(): Promise<void> {
+  await Promise.all([...nodes.values(), ...threads.values()].map((node) => node.stop()));
+  process.exit(0);
 }
 
 /** Nothing tells which node has thrown, so the host fails as a whole. */
-function reportBug(thrown: unknown): void {
+async function reportBug(thrown: unknown): Promise<void> {
   const message = thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown);
-  void exitAfter((node) => node.reportFailure({ kind: 'bug', message }), 1);
+  const failure = { kind: 'bug', message } as const;
+  await Promise.all(Array.from(nodes.values(), (node) => node.reportFailure(failure)));
+  process.exit(1);
 }
 
-if (process.argv[2] === CHILD_FLAG && process.send !== undefined) {
-  setFlagsFromString(v8Flags);
+function serve(supervisor: NodeJS.Process | MessagePort): void {
   // Each node unlocks its folder when the process exits.
   process.setMaxListeners(0);
-  process.once('message', startReports);
-  process.on('message', handleControlMessage);
-  process.on('disconnect', () => process.exit(0));
-  process.on('SIGTERM', () => void exitAfter((node) => node.stop(), 0));
-  // Ctrl-C reaches the whole process group. Only the supervisor acts on it.
-  process.on('SIGINT', () => undefined);
+  supervisor.once('message', startReports);
+  supervisor.on('message', handleControlMessage);
   process.on('uncaughtException', reportBug);
   process.on('unhandledRejection', reportBug);
+}
+
+if (parentPort !== null && workerData instanceof Int32Array) serve(parentPort);
+else if (process.argv[2] === CHILD_FLAG && process.send !== undefined) {
+  setFlagsFromString(v8Flags);
+  serve(process);
+  process.on('disconnect', () => process.exit(0));
+  process.on('SIGTERM', stopAndExit);
+  // Ctrl-C reaches the whole process group. Only the supervisor acts on it.
+  process.on('SIGINT', () => undefined);
 }

@@ -1,8 +1,8 @@
 /**
  * Keeps a call of embedded JavaScript from stopping a node for good.
  *
- * Nothing inside a process can end a built-in function cheaply, or survive a full heap. So the node
- * notes its calls in its folder, and a watchdog kills it if one takes long. After a restart, the call
+ * Nothing inside a thread can end a built-in function cheaply, or survive a full heap. So the node
+ * notes its calls in its folder, and a watchdog ends it if one takes long. After a restart, the call
  * that was noted last runs in a process of its own, and is given up if it fails there too. The function
  * is pure, so suspecting an innocent call only costs time.
  */
@@ -18,10 +18,12 @@ import type { Program } from '../../language/ir/program.ts';
 import { systemClock } from '../wire/sockets.ts';
 import type { Disk, DiskFile } from './log/disk.ts';
 
+/** Times are processor time, so that a paused or starved process suspects and gives up nothing. */
+export const callMsMax = 1_000;
+export const runawayMessage = 'a call does not end; it will run apart after the restart';
+
 const limits = {
   lookMs: 100,
-  /** Times are processor time, so that a paused or starved process suspects and gives up nothing. */
-  callMs: 1_000,
   /** A call that one replica has finished in its own process must surely finish apart on the others. */
   apartMs: 4_000,
   apartHeapMiB: 1024,
@@ -44,7 +46,7 @@ const watchdogCode = (limitMs: number): string => `
     if (call % 2 === 0 || call !== seen) since = usedMs();
     seen = call;
   }
-  const line = { level: 'error', msg: 'a call does not end; it will run apart after the restart' };
+  const line = { level: 'error', msg: '${runawayMessage}' };
   try {
     require('node:fs').writeSync(2, JSON.stringify(line) + '\\n');
   } finally {
@@ -63,24 +65,45 @@ const apartCode = `
 
 type Report = (fault: string) => void;
 
-/** Returns the embedded functions of a program. The first call starts the watchdog. */
+/** A node's link to the watchdog that ends it. */
+export interface CallWatch {
+  /** See `newCallCounter`. */
+  readonly calls: Int32Array;
+  /** Ends the node at once. */
+  readonly abort: () => void;
+}
+
+/** Its first element is odd during a call. A watchdog may sleep on the second. */
+export function newCallCounter(): Int32Array {
+  return new Int32Array(new SharedArrayBuffer(8));
+}
+
+/** Starts a watchdog that kills this process. Returns the counter that it watches. */
+function startWatchdog(): Int32Array {
+  const workerData = newCallCounter();
+  new Worker(watchdogCode(callMsMax), { eval: true, workerData, execArgv: [] }).unref();
+  return workerData;
+}
+
+/** Returns the embedded functions of a program. Without `watch`, the first call starts a watchdog. */
 export function guardedFunctions(
   { functions }: Program,
   disk: Disk,
   report: Report,
+  watch?: CallWatch,
 ): ExternalFunctions {
   let guard: Guard | undefined;
   const guarded = functions.flatMap(({ name, code }) => {
     if (code === undefined) return [];
     const call = embeddedFunction(code, (args, direct) => {
       try {
-        guard ??= new Guard(disk, report);
+        guard ??= new Guard(disk, report, watch?.calls ?? startWatchdog());
         return guard.call(code, args, direct);
       } catch (thrown) {
         if (!(thrown instanceof Error && 'syscall' in thrown)) throw thrown;
         // The engine would take an exception for a fault of the command, on this replica alone.
         report(`a call cannot be guarded: ${thrown.message}`);
-        return process.kill(process.pid, 'SIGKILL');
+        return watch === undefined ? process.kill(process.pid, 'SIGKILL') : watch.abort();
       }
     });
     return [[name, call]];
@@ -92,24 +115,19 @@ class Guard {
   readonly #report: Report;
   readonly #file: DiskFile;
   readonly #lines: Set<string>;
-  /** Its first element is odd during a call. The watchdog sleeps on the second. */
-  readonly #running = new Int32Array(new SharedArrayBuffer(8));
+  readonly #running: Int32Array;
   #carefulCalls: number;
   #notedAt = 0;
 
-  constructor(disk: Disk, report: Report) {
+  constructor(disk: Disk, report: Report, running: Int32Array) {
     this.#report = report;
+    this.#running = running;
     const text = disk.list().includes(SUSPECTS_FILE) ? disk.read(SUSPECTS_FILE).toString() : '';
     const [latest = '', ...earlier] = text.trim().split('\n');
     this.#lines = new Set([...earlier, latest].slice(-limits.linesMax));
     this.#carefulCalls = text === '' ? 0 : limits.carefulCalls;
     this.#file = disk.create(SUSPECTS_FILE);
     this.#file.appendBlocking(Buffer.from([markOf([]), ...this.#lines, ''].join('\n')));
-    new Worker(watchdogCode(limits.callMs), {
-      eval: true,
-      workerData: this.#running,
-      execArgv: [],
-    }).unref();
   }
 
   call(code: string, args: readonly Value[], direct: (...args: Value[]) => unknown): unknown {

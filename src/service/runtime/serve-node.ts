@@ -27,7 +27,7 @@ import { addExpiry, nodeMetrics } from './metrics.ts';
 import type { Batching } from './node/dispatcher.ts';
 import { lacksDurableWitness } from './node/membership.ts';
 import { NodeRunner, orSystemError, type RunnerFailure } from './node/runner.ts';
-import { guardedFunctions } from './runaway-calls.ts';
+import { type CallWatch, guardedFunctions } from './runaway-calls.ts';
 import { reportFault } from './status.ts';
 import { type ProgramRecord, writeRecord } from './volume.ts';
 
@@ -87,6 +87,8 @@ export interface NodeEnvironment {
   readonly onChange: () => void;
   /** Called when the node has stopped for good. It keeps its folder and ports until `stop`. */
   readonly onFailed: (failure: NodeFailure) => void;
+  /** Present if another thread can end this node alone. */
+  readonly watch?: CallWatch;
 }
 
 export interface ServedNode {
@@ -101,27 +103,31 @@ export interface ServedNode {
   readonly stop: () => Promise<void>;
 }
 
+/** The time that the sockets of a stopped node get to send its last replies. */
+const lingerMs = 20;
+
 /** Undoes one step of a node's start. */
-type Release = () => void | Promise<void>;
+type Cleanup = () => void | Promise<void>;
 
 /** Recovers the node and starts to listen. After a failure, its folder and ports are free again. */
 export async function serveNode(
   settings: NodeSettings,
   environment: NodeEnvironment,
 ): Promise<Result<ServedNode, NodeFailure>> {
-  const releases: Release[] = [];
+  const cleanups: Cleanup[] = [];
   const stop = async (): Promise<void> => {
-    for (const release of releases.toReversed()) await release();
+    for (const cleanup of cleanups.toReversed()) await cleanup();
   };
-  const started = await start(settings, environment, releases);
+  const started = await start(settings, environment, cleanups);
   if (started.kind === 'err') await stop();
-  return map(started, (node) => ({ ...node, stop }));
+  const linger = () => new Promise<void>((resolve) => environment.clock.after(lingerMs, resolve));
+  return map(started, (node) => ({ ...node, stop: () => stop().then(linger) }));
 }
 
 async function start(
   settings: NodeSettings,
   environment: NodeEnvironment,
-  releases: Release[],
+  cleanups: Cleanup[],
 ): Promise<Result<Omit<ServedNode, 'stop'>, NodeFailure>> {
   const { program, name, limits, credentials, folder } = settings;
   const { logger, network } = environment;
@@ -136,7 +142,7 @@ async function start(
     disk = folderDisk(folder);
     const unlock = lockFolder(folder);
     process.on('exit', unlock);
-    releases.push(unlock, () => void process.off('exit', unlock));
+    cleanups.push(unlock, () => void process.off('exit', unlock));
   } catch (thrown) {
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
     return err({ kind: 'log', message: `cannot use ${folder}: ${reason}` });
@@ -147,7 +153,7 @@ async function start(
     ...defaultCompileOptions,
     limits: limits.exec,
     source: settings.source,
-    functions: { ...guardedFunctions(program, disk, onFault), ...functions },
+    functions: { ...guardedFunctions(program, disk, onFault, environment.watch), ...functions },
     members: (role) => memberCount(program, role, settings.clients),
   });
   const { registry, timings, server } = nodeMetrics(name, () => runner.status());
@@ -167,7 +173,7 @@ async function start(
   });
   if (opened.kind === 'err') return err({ kind: 'log', message: opened.error });
   const runner: NodeRunner = opened.value;
-  releases.push(() => new Promise((resolve) => runner.stop(resolve)));
+  cleanups.push(() => new Promise((resolve) => runner.stop(resolve)));
   const recorded = orSystemError(disk, () => ok(writeRecord(disk, settings.texts)));
   if (recorded.kind === 'err') return err({ kind: 'disk', message: recorded.error });
   if (runner.truncated !== null) logger.warn({ at: runner.truncated }, 'discarded a torn write');
@@ -187,13 +193,13 @@ async function start(
   );
   if (listener.kind === 'err') return portFailure(settings.address, listener.error);
   const { address } = listener.value;
-  releases.push(listener.value.close, network.listen(address, runner.accept));
+  cleanups.push(listener.value.close, network.listen(address, runner.accept));
   let { metricsAddress } = settings;
   if (metricsAddress !== null) {
     const bound = await bind(server, metricsAddress);
     if (bound.kind === 'err') return portFailure(metricsAddress, bound.error);
     metricsAddress = bound.value.address;
-    releases.push(bound.value.close, () => server.closeAllConnections());
+    cleanups.push(bound.value.close, () => server.closeAllConnections());
   }
   const metrics = metricsAddress && printAddress(metricsAddress);
   logger.info({ address: printAddress(address), metrics, tls: credentials !== null }, 'listening');

@@ -14,6 +14,7 @@ export default class Unruly {
   add() { return ++this.count; }
   hang(n: number) { this.count++; return backtrack(n); }
   crash(n: number) { this.count++; return n === 1000 && 'x'.repeat(2 ** 28).split('').length; }
+  hoard(n: number) { return Array.from({ length: n === 1000 ? n : 0 }, () => Array(2 ** 22).fill(n)).length; }
   later(n: number) { if (n === 1000) setAlarm(Date.now()); }
   alarm() { this.count++; backtrack(1000); }
 }`;
@@ -44,6 +45,15 @@ for (const flags of [[], ['--log', 'paxos'], ['--log', 'raft']]) {
     expect(output()).not.toContain('diverged');
   });
 }
+
+test('a call that hangs or fills the heap ends no other node of its host', soak, async () => {
+  const { post, output } = await served('unruly.ts', '--log=paxos');
+  expect(output()).toContain('3 processes for 11 nodes');
+  expect(await post('hang', input, patient)).toMatchObject({ status: 422 });
+  expect(await post('hoard', input, patient)).toMatchObject({ status: 422 });
+  expect(await post('add', { key: 'a' }, patient)).toMatchObject({ result: 1 });
+  expect(new Set(output().match(/\w+(?=:\d exited)/g))).toEqual(new Set(['unruly']));
+});
 
 test.each([
   ['raft', []],

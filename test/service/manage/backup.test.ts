@@ -101,7 +101,8 @@ test('no value can end a line of a backup', async () => {
   expect((await parseBackup(Readable.from(lines), 'file')).rows).toEqual(backup.rows);
 });
 
-test('the fullest group or host decides whether data fits, and wide characters count twice', () => {
+test('the fullest group or host decides whether data fits, and wide characters count twice', async () => {
+  const { service } = (await compiled(counters)).release;
   const room = { memory: 132 * 2 ** 20, disk: 2 ** 30, sharesHosts: true };
   const place = (first: string, buckets: readonly number[], colocation?: Colocation) => () => {
     const rows = buckets.map((bucket): Row => ['cell', [bucket, first + 'x'.repeat(2 ** 20)]]);
@@ -109,7 +110,7 @@ test('the fullest group or host decides whether data fits, and wide characters c
       footprintsOf(rows, ([, [bucket]]) => Number(bucket)),
       [2, 2, 3, 3],
       room,
-      { colocation },
+      { colocation, service },
     );
   };
   expect(place('é', [0, 2])).not.toThrow();

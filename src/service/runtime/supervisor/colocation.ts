@@ -2,9 +2,7 @@
 
 import { join } from 'node:path';
 import { wireTopology } from '../../../engine/exec/topology.ts';
-import { expressionsOf } from '../../../language/ir/pattern.ts';
-import type { Program, Role } from '../../../language/ir/program.ts';
-import { calledFunctions, isEmbedded } from '../../../language/ir/schema.ts';
+import type { Program } from '../../../language/ir/program.ts';
 import { Host } from './child.ts';
 import type { DeploymentOptions } from './deployment-options.ts';
 
@@ -12,23 +10,13 @@ import type { DeploymentOptions } from './deployment-options.ts';
 export type Colocation = readonly (number | null)[];
 
 /**
- * Host N gets member N of every role, so its loss costs each role one member at most. A role that runs
- * a user's class stays apart, because a call that runs away is stopped by killing its process.
+ * Follows the hosts of a plan. Without those, host N gets member N of every role, so its loss costs
+ * each role one member at most.
  */
 export function colocate(program: Program, hosts: Program['hosts'] = program.hosts): Colocation {
-  if (hosts !== undefined)
-    return wireTopology(program, {}).nodes.map(({ name }) =>
-      hosts.findIndex((nodes) => nodes.includes(name)),
-    );
-  const apart = program.roles.filter((role) => callsEmbeddedCode(program, role));
-  return wireTopology(program, {}).nodes.map(({ role, member }) =>
-    apart.some(({ name }) => name === role) ? null : member,
+  return wireTopology(program, {}).nodes.map(
+    ({ name, member }) => hosts?.findIndex((nodes) => nodes.includes(name)) ?? member,
   );
-}
-
-function callsEmbeddedCode(program: Program, { clauses }: Role): boolean {
-  const called = calledFunctions(program, clauses.flatMap(expressionsOf));
-  return [...called].some((name) => isEmbedded(program, name));
 }
 
 /** The hosts of one deployment, which its groups share. Each logs to `logs/NAME.log`. */

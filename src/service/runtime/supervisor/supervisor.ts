@@ -19,6 +19,7 @@ import { dialer, systemClock, wallClockMs } from '../../wire/sockets.ts';
 import type { Address, Dial } from '../../wire/stream.ts';
 import type { Authority } from '../authority.ts';
 import type { FromNode, MetricObject, ProcessStatus } from '../control.ts';
+import { callsEmbeddedCode } from '../node-thread.ts';
 import type { NodeFailure } from '../serve-node.ts';
 import type { ThrottleSetting } from '../throttle.ts';
 import { type ProgramRecord, programRecord } from '../volume.ts';
@@ -355,7 +356,9 @@ export class Supervisor {
     };
     const { group } = this.#options;
     const label = group === undefined ? identity.name : `${group.name}/${identity.name}`;
-    child.send({ kind: 'start', settings, label, statusMs });
+    const role = defined(roleNamed(program, identity.role), 'the plan has this role');
+    const needsThread = callsEmbeddedCode(program, role);
+    child.send({ kind: 'start', settings, label, needsThread, statusMs });
   }
 
   /** Reuses the previous address, if any, so that peers and clients can reconnect. */

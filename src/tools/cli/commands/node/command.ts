@@ -95,8 +95,6 @@ export async function nodeCommand(
   await stop.requested;
   await served.value.stop();
   logger.info({}, 'stopped');
-  // Give the sockets time to send the last replies.
-  await new Promise((resolve) => setTimeout(resolve, 20));
   process.exit(EXIT.yes);
 }
 
