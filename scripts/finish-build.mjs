@@ -25,6 +25,7 @@ const options = {
     'src/tools/cli/main.ts',
     // Child processes have their own entry points, so that they load only what they need.
     'src/tools/api/verify-worker.ts',
+    'src/tools/cli/commands/run/prepare-apart.ts',
     'src/service/measure/load-process.ts',
     'src/service/runtime/host-process.ts',
     'src/service/runtime/supervisor/code-generator.ts',

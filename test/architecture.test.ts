@@ -1,6 +1,7 @@
 /** Enforces the pages of the areas and ARCHITECTURE.md: layers, confined effects, no dead code. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { buildSync } from 'esbuild';
 import { expect, test } from 'vitest';
 import { areas, foldersIn, importRules, listedFolders } from './support/areas.ts';
 import { valuesReachedFrom } from './support/declarations.ts';
@@ -333,6 +334,50 @@ test('the client library loads no part of the compiler or the runtime', () => {
   expect([...outside, ...closure.filter((path) => path.includes('/codegen/'))]).toEqual([]);
   const files = sources.filter(({ path }) => closure.includes(path));
   expect([...packagesOf(files)]).toEqual(['pure-rand']);
+});
+
+/** Returns the project files that a module loads before it runs. Types load nothing. */
+function loadedWith(entry: string): readonly string[] {
+  const { inputs } = buildSync({
+    absWorkingDir: root,
+    entryPoints: [entry],
+    bundle: true,
+    write: false,
+    metafile: true,
+    packages: 'external',
+    platform: 'node',
+    format: 'esm',
+  }).metafile;
+  const reached = new Set([entry]);
+  for (const path of reached) {
+    for (const { path: target, kind, external } of inputs[path]?.imports ?? [])
+      if (kind === 'import-statement' && !external) reached.add(target);
+  }
+  return [...reached];
+}
+
+const generatesCode = (path: string): boolean => /\/codegen\/(plan\/|emit-)/.test(path);
+
+test('a host loads only what runs generated code', () => {
+  const needed = [
+    'src/base/',
+    'src/language/ir/',
+    'src/engine/exec/',
+    'src/service/wire/',
+    'src/service/runtime/',
+  ];
+  const loaded = loadedWith('src/service/runtime/host-process.ts');
+  expect(loaded.filter((path) => generatesCode(path) || !isUnder(path, needed))).toEqual([]);
+  expect(loaded).toContain('src/engine/exec/codegen/kernel.ts');
+  expect(loadedWith('src/engine/exec/compile.ts').some(generatesCode)).toBe(true);
+});
+
+test('a supervisor loads no front end, optimizer, solver or code generator', () => {
+  const folders = ['src/frontends/', 'src/optimizer/', 'src/egraph/', 'src/proof/', 'rules/'];
+  const compilerIn = (entry: string): readonly string[] =>
+    loadedWith(entry).filter((path) => generatesCode(path) || isUnder(path, folders));
+  expect(compilerIn('src/tools/cli/commands/run/command.ts')).toEqual([]);
+  expect(compilerIn('src/tools/cli/commands/run/prepare.ts')).not.toEqual([]);
 });
 
 test('rules and the search know only the witnesses of the certificate checker', () => {

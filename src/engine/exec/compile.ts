@@ -1,42 +1,22 @@
-/** Compiles one role of a checked program to the `NodeCode` that its processes run (ADR 6). */
+/** Compiles one role of a checked program: plans it, emits its JavaScript, and links that (ADR 6). */
 
-import { defined, invariant } from '../../base/assert.ts';
 import { isPersist } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
 import type { Expression } from '../../language/ir/expression.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
-import { gateOf, rejectionPortsOf } from '../../language/ir/rejection.ts';
-import { roleNamed } from '../../language/ir/schema.ts';
-import { partitionsOf } from '../../language/ir/size.ts';
-import { compileExpression, type ExpressionScope, frameOf } from './closures/expression.ts';
-import { type VariableTable, variableTable } from './closures/join.ts';
-import { compileKernel, moduleOf, type RoleSource } from './codegen/compile-kernel.ts';
-import { FactSet, type Merging } from './fact-set.ts';
-import { type ExternalFunctions, functionTable, scopeOf } from './functions.ts';
+import { hasGroupRecords, isIncrementalAggregate } from './codegen/aggregate/group-kind.ts';
+import { emitModule } from './codegen/emit-module.ts';
+import type { RoleSource } from './codegen/link-kernel.ts';
+import { makeContext } from './codegen/module-context.ts';
+import { planRole } from './codegen/plan/role-plan.ts';
 import { withoutLatchGuards } from './latches.ts';
-import { type Merge, mergingOf } from './lattice.ts';
-import { type Layout, layoutOf } from './layout.ts';
-import {
-  defaultExecLimits,
-  type ExecLimits,
-  type InitialCode,
-  type NodeCode,
-  type RejectionCode,
-} from './node-code.ts';
-import { ownChannels } from './own-channels.ts';
-import type { Fact, Value } from './value.ts';
+import { layoutOf } from './layout.ts';
+import { type LinkOptions, limitsOf, linkRole } from './link.ts';
+import { defaultExecLimits, type ExecLimits, type NodeCode } from './node-code.ts';
 
-export interface CompileOptions {
-  readonly functions: ExternalFunctions;
-  /** Returns the number of logical members of the named role. */
-  readonly members: (role: string) => number;
-  /** Whether to count the facts that each clause derives. This makes the code slower. */
-  readonly measure: boolean;
+export interface CompileOptions extends LinkOptions {
   /** Whether to count the blocks of code that run. Unlike `measure`, it disables no optimization. */
   readonly countsBlocks?: boolean;
-  readonly limits: ExecLimits;
-  /** The result of `roleSource` for the same role and limits. It saves generating the code. */
-  readonly source?: RoleSource | undefined;
 }
 
 export const defaultCompileOptions: Omit<CompileOptions, 'members'> = {
@@ -45,190 +25,63 @@ export const defaultCompileOptions: Omit<CompileOptions, 'members'> = {
   limits: defaultExecLimits,
 };
 
-/** Generates the code of a role once for all of its processes. The code does not measure. */
-export function roleSource(program: Program, role: Role, given: ExecLimits): RoleSource {
-  const limits = limitsOf(program, role, given);
-  const constant = (expression: Expression): number => constantIn(program, expression);
-  const layout = layoutOf(program, role, constant);
-  const options = { limits, constant, measure: false };
-  const { text, calledFunctions } = moduleOf(program, role, layout, options);
-  const special = withoutLatchGuards(role);
-  if (special === null) return { text, calledFunctions };
-  return { text, calledFunctions, latched: roleSource(program, special.role, limits) };
-}
-
 /** Compiles a role. The program must have passed the checker. */
 export function compileRole(program: Program, role: Role, options: CompileOptions): NodeCode {
-  const call = functionTable(program, options.functions);
-  const scope = (table: VariableTable): ExpressionScope => scopeOf(program, table.at, call);
-  const constant = (expression: Expression): number => constantIn(program, expression);
-  const layout = layoutOf(program, role, constant);
-  const merging = mergings(program, layout, scope);
-  const { measure } = options;
-  const limits = limitsOf(program, role, options.limits);
-  const kernel = compileKernel(program, role, layout, { ...options, limits, constant, merging });
-  const { plan } = kernel;
-  const sends = plan.clauses.filter(({ clause }) => clause.kind === 'send');
-  const requests = program.channels.filter(({ from }) => roleNamed(program, from)?.external);
-  const persists = plan.clauses.filter(({ clause }) => isPersist(clause));
-  return {
-    role: role.name,
-    isSequential: role.sequential === true,
-    names: layout.names,
-    relationCount: layout.relationCount,
-    merging,
-    channels: layout.channels,
-    requests: new Set(requests.map(({ name }) => name)),
-    ownChannels: new Set(ownChannels(program, role)),
-    timers: layout.timers,
-    staticFacts: staticFacts(layout, options, scope),
-    durable: durables(role, layout),
-    sites: layout.sites,
-    initial: initialFacts(role, layout, scope),
-    heldCount: sends.filter(({ strategy }) => strategy !== 'event').length,
-    sends: sends.map(({ clause }) => clause.id),
-    eventSendClause: sends.find(({ strategy }) => strategy === 'event')?.clause.id ?? null,
-    carried: plan.carried,
-    clauseIds: role.clauses.map((clause) => clause.id),
-    isEventClause: plan.clauses.map(({ strategy }) => strategy === 'event'),
-    isEvent: plan.isEvent,
-    measure,
-    limits,
-    rejection: limits.onFault === 'reject' ? rejectionCode(role, layout) : null,
-    gate: limits.onFault === 'look-ahead' ? gateCode(program, role, layout) : null,
-    kernel: kernel.make,
-    text: kernel.text,
-    persists: persists.map(({ slot, index }) => ({ slot, index })),
-    watched: plan.watched,
-    latched: latchedCode(program, role, layout, options),
-  };
+  return linkRole(program, role, options, (variant) => sourceOf(program, variant, options));
 }
+
+/** Generates every variant of a role (see `SourceOf`) for all of its nodes. The code does not measure. */
+export function roleSources(
+  program: Program,
+  role: Role,
+  limits: ExecLimits,
+): readonly RoleSource[] {
+  const special = withoutLatchGuards(role);
+  const others = special === null ? [] : roleSources(program, special.role, limits);
+  return [sourceOf(program, role, { limits, measure: false }), ...others];
+}
+
+type SourceOptions = Pick<CompileOptions, 'limits' | 'measure' | 'countsBlocks'>;
 
 /**
- * A replicated role skips nothing. It rejects the whole command, and where its clauses do not, its
- * host must. One partition of a replica cannot, because the others would execute the command.
+ * Generated code by role, each with the program parts and options that it depends on. Programs are
+ * immutable, and simulations deploy the same one many times, sometimes with another workload.
  */
-function limitsOf(program: Program, role: Role, limits: ExecLimits): ExecLimits {
-  if (gateOf(program, role) === null || partitionsOf(program, role.name) > 1) return limits;
-  if (limits.onFault === 'report') return { ...limits, onFault: 'look-ahead' };
-  const isDeployed = limits.onFault === 'skip' && rejectionPortsOf(role) !== null;
-  return isDeployed ? { ...limits, onFault: 'reject' } : limits;
+const cache = new WeakMap<
+  Role,
+  { readonly inputs: readonly unknown[]; readonly source: RoleSource }[]
+>();
+
+function sourceOf(program: Program, role: Role, options: SourceOptions): RoleSource {
+  const { measure, countsBlocks = false } = options;
+  const limits = limitsOf(program, role, options.limits);
+  const known = cache.get(role) ?? [];
+  cache.set(role, known);
+  const { parameters, functions, lattices, roles, channels, invariants } = program;
+  const { factsPerTickMax, factsHeldMax, joinStepsMax, settleTicksMax, onFault } = limits;
+  const bounds = [factsPerTickMax, factsHeldMax, joinStepsMax, settleTicksMax];
+  const parts = [parameters, functions, lattices, roles, channels, invariants];
+  const inputs = [...parts, measure, countsBlocks, ...bounds, onFault];
+  const found = known.find((each) => each.inputs.every((input, at) => input === inputs[at]));
+  if (found !== undefined) return found.source;
+  const source = generate(program, role, { limits, measure, countsBlocks });
+  known.push({ inputs, source });
+  return source;
 }
 
-function gateCode(program: Program, role: Role, layout: Layout): NodeCode['gate'] {
-  const { rejected, next } = defined(gateOf(program, role), 'only a role with a gate looks ahead');
-  return {
-    rejected: slotNamed(layout, rejected),
-    next: next === null ? null : slotNamed(layout, next),
-  };
-}
-
-function rejectionCode(role: Role, layout: Layout): RejectionCode {
-  const ports = defined(rejectionPortsOf(role), 'only a replica rejects commands');
-  return {
-    rejected: slotNamed(layout, ports.rejected),
-    next: slotNamed(layout, ports.next),
-    executed: slotNamed(layout, ports.executed),
-    serving: slotNamed(layout, ports.serving),
-    clauses: new Set(ports.clauses.map(({ id }) => id)),
-  };
-}
-
-function slotNamed({ slotOf }: Layout, relation: string): number {
-  return defined(slotOf.get(relation), 'a relation has a slot');
-}
-
-function latchedCode(
-  program: Program,
-  role: Role,
-  layout: Layout,
-  options: CompileOptions,
-): NodeCode['latched'] {
-  const special = options.measure ? null : withoutLatchGuards(role);
-  if (special === null) return null;
-  return {
-    slots: special.latches.map((name) => slotNamed(layout, name)),
-    compile: () =>
-      compileRole(program, special.role, { ...options, source: options.source?.latched }),
-  };
-}
-
-function evaluateAlone(
-  expression: Expression,
-  me: number,
-  scope: (table: VariableTable) => ExpressionScope,
-): Value {
-  const table = variableTable();
-  const evaluate = compileExpression(expression, scope(table));
-  invariant(table.count() === 0, 'the checker allows no variables here');
-  return evaluate(frameOf([], me));
-}
-
-function mergings(
-  program: Program,
-  layout: Layout,
-  scope: (table: VariableTable) => ExpressionScope,
-): readonly (Merging | null)[] {
-  const declared = (name: string): Merge => {
-    const lattice = program.lattices.find((each) => each.name === name);
-    const { parameters, merge } = defined(lattice, `the checker resolves the lattice \`${name}\``);
-    const table = variableTable();
-    for (const parameter of parameters) table.at(parameter);
-    const evaluate = compileExpression(merge, scope(table));
-    return (a, b) => evaluate(frameOf([a, b]));
-  };
-  return layout.columns.map((columns) => mergingOf(columns, declared));
-}
-
-function durables(role: Role, layout: Layout): NodeCode['durable'] {
-  const carried = new Set(
-    role.clauses.flatMap(({ kind, head }) => (kind === 'next' ? [head.relation] : [])),
-  );
-  return Array.from(layout.stable, ([slot, stableSlot]) => ({
-    slot,
-    stableSlot,
-    carried: carried.has(layout.names[slot] ?? ''),
-  }));
-}
-
-function initialFacts(
-  role: Role,
-  layout: Layout,
-  scope: (table: VariableTable) => ExpressionScope,
-): readonly InitialCode[] {
-  return role.initial.map((initial) => {
-    const slot = defined(
-      layout.slotOf.get(initial.relation),
-      'the checker resolves every relation name',
-    );
-    const fact = (me: number): Fact => initial.args.map((arg) => evaluateAlone(arg, me, scope));
-    return { slot, durable: layout.stable.has(slot), fact };
+function generate(program: Program, role: Role, options: Required<SourceOptions>): RoleSource {
+  const { limits, measure, countsBlocks } = options;
+  const constant = (expression: Expression): number => constantIn(program, expression);
+  const plan = planRole(program, role, layoutOf(program, role, constant), constant, measure);
+  const context = makeContext(plan, limits, measure);
+  const text = emitModule(context);
+  const { calledFunctions } = context.functions;
+  const clauses = plan.clauses.map((each) => {
+    const { clause, strategy, slot, index, head } = each;
+    const hasGroupTable = isIncrementalAggregate(each) && !hasGroupRecords(each);
+    const traits = { isSend: clause.kind === 'send', isPersist: isPersist(clause), hasGroupTable };
+    return { id: clause.id, strategy, slot, index, head, ...traits };
   });
-}
-
-/** Returns a function from a member to its static tables and member lists, memoized per member. */
-function staticFacts(
-  layout: Layout,
-  options: CompileOptions,
-  scope: (table: VariableTable) => ExpressionScope,
-): NodeCode['staticFacts'] {
-  const byMember = new Map<number, ReturnType<NodeCode['staticFacts']>>();
-  const make = (me: number): ReturnType<NodeCode['staticFacts']> => {
-    const evaluateRow = (row: readonly Expression[]) =>
-      row.map((each) => evaluateAlone(each, me, scope));
-    const tables = layout.statics.map(({ slot, table }) => ({
-      slot,
-      facts: FactSet.of(table.facts.map(evaluateRow)),
-    }));
-    const memberLists = layout.members.map(({ slot, role }) => {
-      const members = Array.from({ length: options.members(role) }, (_, member) => [member]);
-      return { slot, facts: FactSet.of(members) };
-    });
-    return [...tables, ...memberLists];
-  };
-  return (me) => {
-    const found = byMember.get(me) ?? make(me);
-    byMember.set(me, found);
-    return found;
-  };
+  const { carried, isEvent, watched } = plan;
+  return { text, calledFunctions, clauses, countsBlocks, carried, isEvent, watched };
 }

@@ -99,8 +99,7 @@ export class LocalPlatform extends Platform {
     const { text, colocation = [] } = release;
     const program = programOf(release, identity);
     const known = [...this.#generated.values()].find((each) => each.text === text)?.sources;
-    const sources =
-      known ?? (this.isServing ? await generateApart(program, limits.exec) : new Map());
+    const sources = known ?? (await generateApart(program, limits.exec));
     if (this.#isStopping) throw new Error('the deployment is stopping');
     this.#generated.set(id, { text, sources });
     const prefix = hasOwnHosts ? `${groupName(id)}-` : '';
@@ -115,14 +114,13 @@ export class LocalPlatform extends Platform {
         name: groupName(id),
         authority: this.authority,
         revokedFile: join(folder, 'revoked'),
-        isAdded: this.isServing,
         sources,
       },
       onEvent: (event) => onEvent({ ...event, node: `${groupName(id)}/${event.node}` }),
     });
     this.#portsUsed += release.processes;
     this.supervisors.set(id, supervisor);
-    const problem = await supervisor.start();
+    const problem = await supervisor.start({ inTurn: this.isServing });
     if (problem === null) return supervisor;
     this.supervisors.delete(id);
     throw new Error(`${groupName(id)} cannot start: ${problem.message}`);

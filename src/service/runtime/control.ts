@@ -42,7 +42,7 @@ export type NodeCommand =
  */
 export function controlLine(message: ToNode): string {
   if (message.kind !== 'start') return `${JSON.stringify(message)}\n`;
-  const { program, source: _, texts, plan, ...rest } = message.settings;
+  const { program, sources: _, texts, plan, ...rest } = message.settings;
   const settings = {
     ...rest,
     programRecord: recordBytes(texts).toString(),

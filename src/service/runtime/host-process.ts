@@ -27,6 +27,10 @@ import { Throttle } from './throttle.ts';
 /** The path of this module. */
 export const HOST_ENTRY: string = fileURLToPath(import.meta.url);
 
+/** See `holdYoungGeneration`. This is CPU time, because a starved host starts slowly. */
+const holdUs = 5_000_000;
+let heldUntilUs = Number.POSITIVE_INFINITY;
+
 /** By the number that the supervisor has given them. */
 const nodes = new Map<number, HostedNode>();
 const threads = new Map<number, NodeThread>();
@@ -149,11 +153,27 @@ async function runInThread(node: number, message: StartNode): Promise<void> {
   await sendToSupervisor({ node, message: null });
 }
 
+/**
+ * Keeps the young generation from growing for a while. Nearly all that a starting node allocates
+ * survives, so it would reach its largest size without any load.
+ */
+function holdYoungGeneration({ message }: ToHost): void {
+  if (message.kind !== 'start') return;
+  setFlagsFromString('--semi-space-growth-factor=1');
+  heldUntilUs = cpuUs() + holdUs;
+}
+
+function releaseYoungGeneration(): void {
+  setFlagsFromString('--semi-space-growth-factor=2');
+  heldUntilUs = Number.POSITIVE_INFINITY;
+}
+
 /** One timer serves all nodes, because waking up is most of what an idle host costs. */
 function startReports({ message }: ToHost): void {
   invariant(message.kind === 'start', 'the first message starts a node');
   setInterval(() => {
     const usage = readUsage();
+    if (usage.cpuUs > heldUntilUs) releaseYoungGeneration();
     for (const node of nodes.values()) node.report(usage);
   }, message.statusMs).unref();
 }
@@ -183,6 +203,7 @@ function serve(supervisor: NodeJS.Process | MessagePort): void {
 if (parentPort !== null && workerData instanceof Int32Array) serve(parentPort);
 else if (process.argv[2] === CHILD_FLAG && process.send !== undefined) {
   setFlagsFromString(v8Flags);
+  process.on('message', holdYoungGeneration);
   serve(process);
   process.on('disconnect', () => process.exit(0));
   process.on('SIGTERM', stopAndExit);

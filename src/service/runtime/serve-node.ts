@@ -4,12 +4,12 @@
  */
 
 import type { Registry } from 'prom-client';
-import { defined } from '../../base/assert.ts';
+import { at, defined } from '../../base/assert.ts';
 import { Prng } from '../../base/prng.ts';
 import { err, map, ok, type Result } from '../../base/result.ts';
-import type { RoleSource } from '../../engine/exec/codegen/compile-kernel.ts';
-import { compileRole, defaultCompileOptions } from '../../engine/exec/compile.ts';
+import type { RoleSource } from '../../engine/exec/codegen/link-kernel.ts';
 import type { ClausePlaces } from '../../engine/exec/fault.ts';
+import { linkRole } from '../../engine/exec/link.ts';
 import { memberCount, wireTopology } from '../../engine/exec/topology.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
@@ -48,8 +48,8 @@ export interface NodeSettings {
   readonly plan: string;
   readonly name: string;
   readonly places: ClausePlaces;
-  /** The code of the node's role, if it is at hand. Generating it is a third of the start-up. */
-  readonly source?: RoleSource | undefined;
+  /** The result of `roleSources` for the node's role and `limits`. */
+  readonly sources: readonly RoleSource[];
   /** Path of the module that implements the external functions, or null if there is none. */
   readonly functionsFile: string | null;
   /** The number of clients that a clause finds when it lists an external role without a size. */
@@ -149,13 +149,14 @@ async function start(
   }
   const onFault = (fault: string): void =>
     reportFault({ counters: runner.status().counters, logger }, fault);
-  const code = compileRole(program, defined(roleNamed(program, identity.role), 'a role'), {
-    ...defaultCompileOptions,
+  const role = defined(roleNamed(program, identity.role), 'the plan has this role');
+  const linking = {
     limits: limits.exec,
-    source: settings.source,
+    measure: false,
     functions: { ...guardedFunctions(program, disk, onFault, environment.watch), ...functions },
-    members: (role) => memberCount(program, role, settings.clients),
-  });
+    members: (each: string) => memberCount(program, each, settings.clients),
+  };
+  const code = linkRole(program, role, linking, (_, variant) => at(settings.sources, variant));
   const { registry, timings, server } = nodeMetrics(name, () => runner.status());
   if (credentials !== null) addExpiry(registry, credentials);
   const opened = NodeRunner.open({

@@ -93,7 +93,8 @@ export class Host {
       fork(entry ?? HOST_ENTRY, [CHILD_FLAG], {
         stdio: ['ignore', log, log, 'ipc'],
         serialization: 'advanced',
-        env,
+        // glibc would keep the garbage of the compiler's threads in an arena for each.
+        env: { MALLOC_ARENA_MAX: '1', ...env },
         execArgv: [...collectorFlags, ...(execArgv ?? process.execArgv)],
       }),
     );

@@ -1,17 +1,16 @@
 /**
  * Generates the code of a program's roles in a process of its own. That takes a few seconds, for which
- * neither a gateway nor a host that serves other groups may stand still.
+ * neither a gateway nor a host may stand still. Its memory is free again afterwards.
  */
 
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { RoleSource } from '../../../engine/exec/codegen/compile-kernel.ts';
-import { roleSource } from '../../../engine/exec/compile.ts';
+import type { RoleSource } from '../../../engine/exec/codegen/link-kernel.ts';
 import type { ExecLimits } from '../../../engine/exec/node-code.ts';
 import type { Program } from '../../../language/ir/program.ts';
 
 /** The generated code, by role. */
-export type RoleSources = Map<string, RoleSource>;
+export type RoleSources = ReadonlyMap<string, readonly RoleSource[]>;
 
 const GENERATOR_FLAG = '--compart-code-generator';
 
@@ -27,10 +26,10 @@ export function generateApart(program: Program, limits: ExecLimits): Promise<Rol
 }
 
 if (process.argv[2] === GENERATOR_FLAG) {
-  // The process ends with this listener, once the answer has left.
-  process.once('message', ([program, limits]: Parameters<typeof generateApart>) => {
+  process.on('message', async ([program, limits]: Parameters<typeof generateApart>) => {
+    const { roleSources } = await import('../../../engine/exec/compile.ts');
     const roles = program.roles.filter(({ external }) => !external);
-    const sources = new Map(roles.map((role) => [role.name, roleSource(program, role, limits)]));
-    process.send?.(sources, () => undefined);
+    const sources = new Map(roles.map((role) => [role.name, roleSources(program, role, limits)]));
+    process.send?.(sources, () => process.connected && process.disconnect());
   });
 }

@@ -19,6 +19,9 @@ export function colocate(program: Program, hosts: Program['hosts'] = program.hos
   );
 }
 
+/** A small service is mostly idle, so its young generation may shrink. The size is in MiB. */
+const sharedHostFlags = ['--min-semi-space-size=2'];
+
 /** The hosts of one deployment, which its groups share. Each logs to `logs/NAME.log`. */
 export class HostPool {
   readonly #options: Pick<DeploymentOptions, 'folder' | 'entry' | 'execArgv'>;
@@ -46,7 +49,9 @@ export class HostPool {
 
   #named(name: string): Host {
     const logFile = join(this.#options.folder, 'logs', `${name}.log`);
-    const host = this.#hosts.get(name) ?? new Host({ ...this.#options, logFile });
+    const { entry, execArgv } = this.#options;
+    const flags = [...sharedHostFlags, ...(execArgv ?? process.execArgv)];
+    const host = this.#hosts.get(name) ?? new Host({ entry, logFile, execArgv: flags });
     this.#hosts.set(name, host);
     return host;
   }

@@ -44,8 +44,6 @@ export interface DeploymentOptions {
     readonly name: string;
     readonly authority: Authority | null;
     readonly revokedFile: string;
-    /** True if other groups serve clients already. */
-    readonly isAdded: boolean;
     /** The generated code by role, which all groups of one release share. */
     readonly sources: RoleSources;
   };

@@ -7,8 +7,6 @@
 import { join } from 'node:path';
 import { defined } from '../../../base/assert.ts';
 import { counted } from '../../../base/counted.ts';
-import type { RoleSource } from '../../../engine/exec/codegen/compile-kernel.ts';
-import { roleSource } from '../../../engine/exec/compile.ts';
 import { memberCount, type Topology, wireTopology } from '../../../engine/exec/topology.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { roleNamed } from '../../../language/ir/schema.ts';
@@ -24,7 +22,7 @@ import type { NodeFailure } from '../serve-node.ts';
 import type { ThrottleSetting } from '../throttle.ts';
 import { type ProgramRecord, programRecord } from '../volume.ts';
 import { type ChildEvents, Host, type NodeChild, spawnBinary } from './child.ts';
-import type { RoleSources } from './code-generator.ts';
+import { generateApart, type RoleSources } from './code-generator.ts';
 import { DeploymentFolder } from './deployment-folder.ts';
 import type { DeploymentEvent, DeploymentOptions } from './deployment-options.ts';
 import { listenDeadlineMs, restartDelayMs, wasHealthy } from './restart-policy.ts';
@@ -60,7 +58,7 @@ export class Supervisor {
   readonly #folder: DeploymentFolder;
   readonly #texts: ProgramRecord;
   readonly #records: readonly NodeRecord[];
-  readonly #sources: RoleSources;
+  #sources: RoleSources;
   #credentials: Credentials | null = null;
   #dial = dialer(null);
   /** A throttled process takes this many times as long to report. */
@@ -132,12 +130,13 @@ export class Supervisor {
 
   /**
    * Resolves to null once all processes are connected and ready. On failure, stops them all and
-   * resolves to the problem.
+   * resolves to the problem. With `inTurn`, the nodes of a group start one after the other, because
+   * all at once would starve the groups that serve already.
    */
-  async start(): Promise<StartProblem | null> {
+  async start({ inTurn }: { readonly inTurn?: boolean } = {}): Promise<StartProblem | null> {
     const { group, isSecure } = this.#options;
-    if (group !== undefined) return this.#startAsGroup(group.authority);
-    if (isSecure) await this.#issueCredentials();
+    if (group !== undefined) return this.#startAsGroup(group.authority, inTurn === true);
+    await Promise.all([this.#generateCode(), isSecure && this.#issueCredentials()]);
     if (this.#problem === null) for (const record of this.#records) this.#spawn(record);
     const missing = (): readonly NodeRecord[] => this.#records.filter(({ wasReady }) => !wasReady);
     this.#schedule(this.#options.startMs, () => {
@@ -221,15 +220,14 @@ export class Supervisor {
   }
 
   /** Restarts processes from the beginning, and waits only until each one listens or has failed. */
-  async #startAsGroup(authority: Authority | null): Promise<StartProblem | null> {
+  async #startAsGroup(authority: Authority | null, inTurn: boolean): Promise<StartProblem | null> {
     this.#phase = 'running';
     const isDecided = ({ address, failure, phase }: NodeRecord) =>
       this.#phase === 'stopping' || address !== null || failure !== null || phase === 'failed';
     for (const record of this.#records) {
       record.credentials = (await authority?.issueNode(record.identity.name, false)) ?? null;
       this.#spawn(record);
-      // All nodes at once would starve the groups that serve on this machine.
-      if (this.#options.group?.isAdded) await this.#until(() => isDecided(record));
+      if (inTurn) await this.#until(() => isDecided(record));
     }
     await this.#until(() => this.#records.every(isDecided));
     const blocked = this.#records.find(({ failure }) => failure?.kind === 'port')?.failure ?? null;
@@ -241,6 +239,17 @@ export class Supervisor {
   #interrupt(): void {
     if (this.#phase === 'starting') this.#problem ??= { kind: 'spawn', message: 'interrupted' };
     this.#phase = 'stopping';
+  }
+
+  async #generateCode(): Promise<void> {
+    const { program, nodes } = this.topology;
+    const { binaryOf, limits } = this.#options;
+    if (nodes.every((node) => binaryOf(program, node) !== null)) return;
+    try {
+      this.#sources = await generateApart(program, limits.exec);
+    } catch (thrown) {
+      this.#problem ??= { kind: 'spawn', message: (thrown as Error).message };
+    }
   }
 
   async #issueCredentials(): Promise<void> {
@@ -306,7 +315,12 @@ export class Supervisor {
       return;
     }
     record.child = child;
-    this.#sendStart(record, child, binary === null ? this.#sourceOf(identity.role) : undefined);
+    const { program } = this.topology;
+    const role = defined(roleNamed(program, identity.role), 'the plan has this role');
+    const needsThread = callsEmbeddedCode(program, role);
+    this.#sendStart(record, child, needsThread);
+    // A thread that starts slowly is no reason to kill the other nodes of its host.
+    if (needsThread) return;
     // A fixed deployment has one deadline for the first start of all processes.
     if (record.restarts === 0 && this.#options.group === undefined) return;
     const { startMs, leaseMs } = this.#options;
@@ -328,21 +342,14 @@ export class Supervisor {
     return host.add(events);
   }
 
-  #sourceOf(name: string): RoleSource {
-    const { program } = this.topology;
-    const role = defined(roleNamed(program, name), 'the plan has this role');
-    const source = this.#sources.get(name) ?? roleSource(program, role, this.#options.limits.exec);
-    this.#sources.set(name, source);
-    return source;
-  }
-
-  #sendStart(record: NodeRecord, child: NodeChild, source: RoleSource | undefined): void {
+  #sendStart(record: NodeRecord, child: NodeChild, needsThread: boolean): void {
     const { identity, credentials } = record;
     const { functionsFile, clients, batching, durability, limits, seed, statusMs } = this.#options;
     const { program } = this.topology;
     const address = this.#addressFor(record);
     const settings = {
-      ...{ program, source, functionsFile, clients, batching, durability, limits, seed },
+      ...{ program, functionsFile, clients, batching, durability, limits, seed },
+      sources: this.#sources.get(identity.role) ?? [],
       texts: this.#texts,
       places: this.#options.places,
       plan: this.plan,
@@ -356,8 +363,6 @@ export class Supervisor {
     };
     const { group } = this.#options;
     const label = group === undefined ? identity.name : `${group.name}/${identity.name}`;
-    const role = defined(roleNamed(program, identity.role), 'the plan has this role');
-    const needsThread = callsEmbeddedCode(program, role);
     child.send({ kind: 'start', settings, label, needsThread, statusMs });
   }
 

@@ -43,7 +43,7 @@ export function readExterns(
 }
 
 /** Returns the path of the program's binary. It announces a build on stderr. */
-async function obtainEngine(
+export async function obtainEngine(
   { terminal }: Context,
   program: Program,
   functionsFile: string | null | undefined,

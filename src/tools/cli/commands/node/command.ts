@@ -4,9 +4,11 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { setFlagsFromString } from 'node:v8';
-import { defined } from '../../../../base/assert.ts';
+import { at, defined } from '../../../../base/assert.ts';
 import { err, map, ok, type Result } from '../../../../base/result.ts';
+import { roleSources } from '../../../../engine/exec/compile.ts';
 import { wireTopology } from '../../../../engine/exec/topology.ts';
+import { roleNamed } from '../../../../language/ir/schema.ts';
 import { decodeRecord } from '../../../../service/manage/platform.ts';
 import { programOf } from '../../../../service/manage/release.ts';
 import { newLogger } from '../../../../service/runtime/logger.ts';
@@ -108,7 +110,8 @@ async function readNode(
   const lineage = await readProgram(context, file, runtime.value);
   if (lineage.kind === 'err') return lineage;
   const { program } = lineage.value;
-  const names = wireTopology(program, runtime.value.functions).nodes.map(({ name }) => name);
+  const { nodes } = wireTopology(program, runtime.value.functions);
+  const names = nodes.map(({ name }) => name);
   // Folders and pods are named without `:` and `/`, so that spelling is accepted too.
   const parsed = allParsed({
     name: oneOf('node', names.find((each) => fileNameOf(each) === flags.name) ?? flags.name, names),
@@ -130,9 +133,14 @@ async function readNode(
     return unusable(`the credentials in ${folder}`, credentials.error, [help]);
   }
   const own = defined(peers.value.get(name), 'the peers file lists every node');
+  const role = defined(
+    roleNamed(program, at(nodes, names.indexOf(name)).role),
+    'a node has a role',
+  );
   const settings: NodeSettings = {
     ...runtime.value,
     program,
+    sources: roleSources(program, role, runtime.value.limits.exec),
     texts: programRecord(lineage.value),
     places: lineage.value.places,
     revokedFile: flags.revoked,

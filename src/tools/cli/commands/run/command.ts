@@ -3,37 +3,29 @@
  */
 
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { counted } from '../../../../base/counted.ts';
-import type { Diagnostic } from '../../../../base/diagnostic.ts';
+import { ok } from '../../../../base/result.ts';
 import type { Program } from '../../../../language/ir/program.ts';
-import { machinesOf } from '../../../../language/ir/size.ts';
 import type { HistoryVerdict } from '../../../../service/measure/load-protocol.ts';
-import { colocate, HostPool } from '../../../../service/runtime/supervisor/colocation.ts';
+import { HostPool } from '../../../../service/runtime/supervisor/colocation.ts';
 import type {
   DeploymentEvent,
   DeploymentOptions,
 } from '../../../../service/runtime/supervisor/deployment-options.ts';
 import { type Running, Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
-import { findBorrowedIds } from '../../../api/borrowed-ids.ts';
-import { clausePlaces } from '../../../api/clause-places.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
-import { inputError, printError, reportFailure, showDiagnostics } from '../../failure.ts';
-import { obtainBinaries } from '../../input/dfir-engine.ts';
-import { readDeployable } from '../../input/read-program.ts';
-import { timestamp } from '../../input/saved-runs.ts';
-import { targetOf } from '../../input/target.ts';
-import { commandMessages } from '../../messages.ts';
+import { printError, reportFailure } from '../../failure.ts';
 import { rejectedTexts } from '../../report/common.ts';
 import { describeSystemError } from '../../system-error.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { readAutoscaling } from '../manage/autoscale.ts';
-import { prepareHttp, type StartHttp } from './http.ts';
-import { type RunLoad, startLoad } from './load.ts';
+import { type HttpSettings, startHttp } from './http.ts';
+import type { RunLoad } from './load.ts';
 import { ManagedRun } from './managed.ts';
 import { type RunFlags, type RunOptions, readRunFlags } from './options.ts';
+import type { Prepared } from './prepare.ts';
+import { prepareApart } from './prepare-apart.ts';
 import { RunView, repaint, runDocument, startedLines } from './view.ts';
 
 const repaintMs = 1_000;
@@ -47,55 +39,23 @@ export async function runCommand(
   const { terminal } = context;
   const options = await readRunFlags(flags);
   if (options.kind === 'err') return reportFailure(terminal, options.error, flags.json);
-  const { set, deployment } = options.value;
-  const { functions } = deployment;
-  // These two then configure the autoscaler, and not the first plan.
-  const later = flags.autoscale !== undefined && { machines: undefined, model: undefined };
-  const planning = context.planning && { ...context.planning, ...later };
-  const read = await readDeployable({ ...context, planning }, file, { set, functions });
-  if (read.kind === 'err') return reportFailure(terminal, read.error, flags.json);
-  const { program } = read.value;
-  const ports = checkPorts(program, deployment.portBase);
-  if (ports !== null) return reportFailure(terminal, inputError(ports), flags.json);
-  const port = options.value.http;
-  const http = port === null ? null : prepareHttp(read.value, port, functions);
-  if (http?.kind === 'err') return reportFailure(terminal, http.error, flags.json);
-  const { original } = read.value.texts;
-  if (http !== null) showDiagnostics(terminal.err, findBorrowedIds(original), original.source);
-  const startHttp = http?.value ?? null;
-  const { engine } = options.value;
-  const binaryOf = await obtainBinaries(context, engine, [program], deployment.functionsFile);
-  if (binaryOf.kind === 'err') return reportFailure(terminal, binaryOf.error, flags.json);
-  const folder = options.value.folder ?? freshFolder(program.name);
-  const first = whyRunFixed(flags, folder) ?? (await targetOf(read.value, set));
-  const autoscaling = await readAutoscaling(flags, first);
+  const prepared = await prepareApart(context, file, flags);
+  if (typeof prepared === 'number') return prepared;
+  const { deployment } = options.value;
+  const { origin, places, folder, first, colocation, binary, http } = prepared;
+  const { program } = origin;
+  const autoscaling = await autoscalingOf(flags, first);
   if (autoscaling.kind === 'err') return reportFailure(terminal, autoscaling.error, flags.json);
-  if (typeof first === 'string' && existsSync(join(folder, 'groups'))) {
-    return failed(
-      terminal,
-      `${folder} holds a managed deployment. This one is fixed, because ${first}`,
-      flags.json,
-    );
-  }
-  const isReplicated = original.written.roles.some(({ log }) => log);
-  if (typeof first === 'string' && !flags.fixed && isReplicated) {
-    terminal.err.write(
-      `note: \`optimize apply\` cannot change this deployment, because ${first}\n`,
-    );
-  }
-  const isAlone = !existsSync(folder) && startHttp === null;
-  const isColocated =
-    read.value.document === undefined ? isReplicated : program.hosts !== undefined;
-  const colocation = isColocated ? colocate(program) : [];
+  const isAlone = !existsSync(folder) && http === null;
   const events: DeploymentEvent[] = [];
   let supervisor: Running;
   try {
     const settings: DeploymentOptions = {
       ...deployment,
       folder,
-      origin: read.value,
-      places: clausePlaces(read.value.texts),
-      binaryOf: binaryOf.value,
+      origin,
+      places,
+      binaryOf: () => binary,
       hostOf: new HostPool({ ...deployment, folder }).place(colocation),
       onEvent: (event) => {
         events.push(event);
@@ -121,31 +81,15 @@ export async function runCommand(
     folder,
     events,
     program,
-    startHttp,
+    http,
     isAlone,
   });
 }
 
-/** A trial without a folder runs exactly the processes that the plan predicts. */
-function whyRunFixed(flags: RunFlags, folder: string): string | null {
-  if (flags.fixed) return '--fixed says so';
-  if (flags.engine === 'dfir') return 'it runs on the DFIR engine';
-  if (existsSync(join(folder, 'data'))) return `${folder} holds a fixed deployment`;
-  return flags.folder === undefined && !flags.autoscale ? 'it has no --folder' : null;
-}
-
-/** Checks that there are enough consecutive ports above `--port`, one per node. */
-function checkPorts(program: Program, portBase: number | null): Diagnostic | null {
-  if (portBase === null) return null;
-  const nodes = machinesOf(program);
-  const portMax = 65_536 - nodes;
-  if (portBase <= portMax) return null;
-  const expected = `at most ${portMax}, because each of the ${counted(nodes, 'node')} needs its own port`;
-  return commandMessages.report('CF0005', undefined, {
-    flag: '--port',
-    text: `${portBase}`,
-    expected,
-  });
+/** Only the autoscaler keeps the compiler in this process. */
+async function autoscalingOf(flags: RunFlags, first: Prepared['first']) {
+  if (flags.autoscale === undefined) return ok(null);
+  return (await import('../manage/autoscale.ts')).readAutoscaling(flags, first);
 }
 
 interface Deployed {
@@ -155,7 +99,7 @@ interface Deployed {
   readonly folder: string;
   readonly events: readonly DeploymentEvent[];
   readonly program: Program;
-  readonly startHttp: StartHttp | null;
+  readonly http: HttpSettings | null;
   readonly isAlone: boolean;
 }
 
@@ -170,7 +114,9 @@ async function deploy(terminal: Terminal, deployed: Deployed): Promise<ExitStatu
       return EXIT.interrupted;
     }
     if (problem !== null) return failed(terminal, problem.message, flags.json);
-    const http = await deployed.startHttp?.(supervisor, folder);
+    const { load: clients, deployment } = options;
+    const http =
+      deployed.http && (await startHttp(supervisor, folder, deployed.http, deployment.functions));
     if (http?.kind === 'err') {
       await supervisor.stop();
       return reportFailure(terminal, http.error, flags.json);
@@ -179,9 +125,9 @@ async function deploy(terminal: Terminal, deployed: Deployed): Promise<ExitStatu
     // With `--json`, stdout is reserved for the final document.
     const stream = flags.json ? terminal.err : terminal.out;
     for (const line of lines) stream.write(`${line}\n`);
-    const { load: clients, deployment } = options;
     const loadOptions = { ...deployment, program: deployed.program, clients, folder, isAlone };
-    const load = clients === 0 ? null : await startLoad(supervisor, loadOptions);
+    const load =
+      clients === 0 ? null : await (await import('./load.ts')).startLoad(supervisor, loadOptions);
     if (options.load > 0 && load === null) {
       terminal.err.write('warning: the program declares no workload, so there is no load\n');
     }
@@ -275,10 +221,6 @@ function finish(
   if (failures.some(({ kind }) => kind !== 'program' && kind !== 'limit')) return EXIT.environment;
   if (failures.some(({ kind }) => kind === 'program')) return EXIT.no;
   return failures.length > 0 ? EXIT.unknown : EXIT.yes;
-}
-
-function freshFolder(program: string): string {
-  return join('.compart', 'deployments', `${timestamp()}-${program}-${process.pid}`);
 }
 
 function failed(terminal: Terminal, message: string, json: boolean): ExitStatus {

@@ -19,13 +19,12 @@ import { printAddress } from '../../../../service/wire/stream.ts';
 import type { Failure } from '../../failure.ts';
 import { cannotStart, checkToken, serve } from '../gateway/serve.ts';
 
-interface HttpSettings {
+export interface HttpSettings {
   readonly service: Service;
   readonly isProbed: boolean;
   readonly port: number;
   /** The value of COMPART_TOKEN, or null to generate a token. */
   readonly token: string | null;
-  readonly functions: ExternalFunctions;
 }
 
 export interface RunGateway {
@@ -34,18 +33,11 @@ export interface RunGateway {
   readonly stop: () => Promise<void>;
 }
 
-/** Serves a deployment that has started in `folder`. */
-export type StartHttp = (
-  supervisor: Running,
-  folder: string,
-) => Promise<Result<RunGateway, Failure>>;
-
 /** Checks what can be checked before any process starts. */
 export function prepareHttp(
   { program, types }: { readonly program: Program; readonly types: SourceTypes },
   port: number,
-  functions: ExternalFunctions,
-): Result<StartHttp, Failure> {
+): Result<HttpSettings, Failure> {
   const service = describeService(program, types);
   if (service.requests.length === 0) {
     return err(cannotStart('the program has no channel from an external role'));
@@ -53,20 +45,15 @@ export function prepareHttp(
   const { COMPART_TOKEN: given = '' } = process.env;
   const checked = given === '' ? ok(null) : checkToken(given, 'COMPART_TOKEN');
   if (checked.kind === 'err') return checked;
-  const settings = {
-    service,
-    port,
-    token: checked.value,
-    functions,
-    isProbed: probesReachAll(program, service),
-  };
-  return ok((supervisor, folder) => startHttp(supervisor, folder, settings));
+  return ok({ service, port, token: checked.value, isProbed: probesReachAll(program, service) });
 }
 
-async function startHttp(
+/** Serves a deployment that has started in `folder`. */
+export async function startHttp(
   supervisor: Running,
   folder: string,
-  { service, port, token: given, functions, isProbed }: HttpSettings,
+  { service, port, token: given, isProbed }: HttpSettings,
+  functions: ExternalFunctions,
 ): Promise<Result<RunGateway, Failure>> {
   const token = given ?? randomBytes(24).toString('hex');
   const identity = join(supervisor.credentialsFolder, 'clients', 'gateway-0');

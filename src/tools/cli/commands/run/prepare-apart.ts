@@ -1,0 +1,84 @@
+/**
+ * Runs `prepare.ts` in a short-lived process. A supervisor would otherwise keep TypeScript, Z3 and the
+ * optimizer in its memory for as long as the service runs.
+ */
+
+import { fork } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import type { Context } from '../../context.ts';
+import { EXIT, type ExitStatus } from '../../exit-status.ts';
+import { printError } from '../../failure.ts';
+import { watchShutdown } from '../../terminal/shutdown.ts';
+import { type Stream, styleOf } from '../../terminal/terminal.ts';
+import type { RunFlags } from './options.ts';
+import type { Prepared } from './prepare.ts';
+
+const PREPARE_FLAG = '--compart-prepare';
+
+/** The child writes through the terminal of its parent. */
+type StreamTraits = Omit<Stream, 'write' | 'style'> & { readonly hasColor: boolean };
+
+interface Request extends Omit<Context, 'terminal'> {
+  readonly streams: Readonly<Record<'out' | 'err', StreamTraits>>;
+  readonly file: string;
+  readonly flags: RunFlags;
+}
+
+type Reply =
+  | { readonly kind: 'out' | 'err'; readonly text: string }
+  | { readonly kind: 'done'; readonly result: Prepared | ExitStatus }
+  | { readonly kind: 'thrown'; readonly thrown: unknown };
+
+/** Behaves like `prepare`, and settles only once the process is gone. */
+export async function prepareApart(
+  { terminal, ...context }: Context,
+  file: string,
+  flags: RunFlags,
+): Promise<Prepared | ExitStatus> {
+  const child = fork(fileURLToPath(import.meta.url), [PREPARE_FLAG], { serialization: 'advanced' });
+  const stop = watchShutdown();
+  void stop.requested.then(() => child.kill('SIGKILL'));
+  const replies: Reply[] = [];
+  child.on('message', (reply: Reply) => {
+    if ('text' in reply) terminal[reply.kind].write(reply.text);
+    else replies.push(reply);
+  });
+  const streams = { out: traitsOf(terminal.out), err: traitsOf(terminal.err) };
+  child.send({ ...context, streams, file, flags } satisfies Request);
+  const how = await new Promise((resolve) => {
+    child.on('error', resolve).on('close', (code, signal) => resolve(signal ?? `status ${code}`));
+  });
+  stop.dispose();
+  const [last] = replies;
+  if (stop.isRequested()) return stop.status();
+  if (last?.kind === 'done') return last.result;
+  if (last?.kind === 'thrown') throw last.thrown;
+  printError(terminal, `the process that compiles ${file} has died (${how})`, flags.json);
+  return EXIT.environment;
+}
+
+function traitsOf({ columns, isTerminal, unicode, style }: Stream): StreamTraits {
+  return { columns, isTerminal, unicode, hasColor: style.error('x') !== 'x' };
+}
+
+async function serve({ streams, file, flags, ...context }: Request): Promise<Reply> {
+  const streamOf = (kind: 'out' | 'err'): Stream => ({
+    ...streams[kind],
+    style: styleOf(streams[kind].hasColor),
+    write: (text) => void process.send?.({ kind, text } satisfies Reply),
+  });
+  const terminal = { out: streamOf('out'), err: streamOf('err'), clock: () => performance.now() };
+  try {
+    const { prepare } = await import('./prepare.ts');
+    return { kind: 'done', result: await prepare({ ...context, terminal }, file, flags) };
+  } catch (thrown) {
+    return { kind: 'thrown', thrown };
+  }
+}
+
+if (process.argv[2] === PREPARE_FLAG) {
+  process.once('disconnect', () => process.exit());
+  process.once('message', async (request: Request) => {
+    process.send?.(await serve(request), () => process.exit());
+  });
+}
