@@ -28,6 +28,7 @@ const options = {
     'src/tools/cli/commands/run/prepare-apart.ts',
     'src/service/measure/load-process.ts',
     'src/service/runtime/host-process.ts',
+    'src/service/gateway/hosted.ts',
     'src/service/runtime/supervisor/code-generator.ts',
   ],
   outbase: '.',

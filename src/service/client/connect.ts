@@ -6,8 +6,10 @@ import {
   type ClientRange,
   type Credentials,
   clientRanges,
+  ownIdentities,
   readCredentials,
 } from '../wire/identity.ts';
+import type { LocalNetwork } from '../wire/local-network.ts';
 import { type Peers, parsePeers } from '../wire/peers.ts';
 import { dialer, systemClock, wallClockMs } from '../wire/sockets.ts';
 import { type Contact, DIRECTORY_SCHEMA, type DirectoryFile } from './catalog.ts';
@@ -51,10 +53,18 @@ export async function connect<Typed extends Operations>(
   return client;
 }
 
+/** The place of a client that runs inside a host. */
+export interface Hosting {
+  readonly network: LocalNetwork;
+  /** The client uses only the part `index` of `count` equal parts of its ids. */
+  readonly share: { readonly index: number; readonly count: number };
+}
+
 /** Returns a client at once. Its calls wait for the connections. Throws `ClientError`. */
 export function createClient<Typed extends Operations>(
   service: Service<Typed>,
   options: ConnectOptions,
+  hosting?: Hosting,
 ): Client<Typed> {
   if (service?.schema !== SERVICE_SCHEMA) {
     const message = 'the service description must come from `optimize emit PLAN --format client`';
@@ -70,11 +80,15 @@ export function createClient<Typed extends Operations>(
   const { dial, allowed } = configured(`the credentials${place}`, () => {
     if (given === undefined) throw new Error('none are given; null is for an insecure deployment');
     const credentials = typeof given === 'string' ? readCredentials(given, Date.now()) : given;
-    return { dial: dialer(credentials), allowed: credentials && clientRanges(credentials) };
+    const remote = dialer(credentials);
+    return {
+      dial: hosting?.network.dialer(remote, credentials && ownIdentities(credentials)) ?? remote,
+      allowed: credentials && clientRanges(credentials),
+    };
   });
   const clockIds = new ClockIds(wallClockMs);
   const environment = {
-    ranges: rangesFor(service, allowed, options.ids),
+    ranges: rangesFor(service, allowed, options.ids).map((range) => partOf(range, hosting?.share)),
     addressOf: (node: string) => peers?.get(node)?.address ?? null,
     readContacts,
     dial,
@@ -153,6 +167,14 @@ function rangesFor(
       ? `${problem}; use one of the folders in clients/ that \`optimize credentials\` wrote`
       : `${problem} from ${ids.first} to ${ids.last}`,
   );
+}
+
+function partOf(
+  range: ClientRange,
+  { index, count }: Hosting['share'] = { index: 0, count: 1 },
+): ClientRange {
+  const size = Math.floor(range.count / count);
+  return { ...range, first: range.first + index * size, count: size };
 }
 
 function configured<T>(what: string, read: () => T): T {

@@ -9,12 +9,12 @@ import { at } from '../../base/assert.ts';
 import { memoized } from '../../base/memoized.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { requestBytesMax } from '../../engine/exec/message-limits.ts';
-import type { CallOptions, Client } from '../client/client.ts';
+import type { CallOptions, Client, ClientSettings } from '../client/client.ts';
 import { ClientError } from '../client/errors.ts';
-import { publicName, type Service } from '../client/service.ts';
+import { publicName, type RequestChannel, type Service, whyAmbiguous } from '../client/service.ts';
 import { quoted } from '../client/shape.ts';
 import type { Logger } from '../runtime/logger.ts';
-import { bind, systemClock } from '../wire/sockets.ts';
+import { bind, type SocketHandle, systemClock } from '../wire/sockets.ts';
 import type { Address } from '../wire/stream.ts';
 import { Admission } from './admission.ts';
 import { parseBody } from './json.ts';
@@ -26,7 +26,9 @@ import { authenticator } from './tokens.ts';
 export interface GatewayOptions {
   /** The gateway closes the client when it stops. */
   readonly client: Client;
-  readonly listen: Address;
+  readonly listen: Address | SocketHandle;
+  /** The label `node` of its metrics. */
+  readonly name: string;
   /** Requests to `/v1` must present this bearer token, or that of a caller (tokens.ts). */
   readonly token: string;
   /** PEM texts for HTTPS. */
@@ -41,6 +43,8 @@ export interface GatewayOptions {
 
 export interface Gateway {
   readonly address: Address;
+  /** Returns only its own, as `moreMetrics` does. */
+  readonly metrics: MoreMetrics;
   /** Stops listening, and gives the requests in progress some time to finish. */
   readonly stop: () => Promise<void>;
 }
@@ -106,7 +110,25 @@ export async function startGateway(
     server.closeAllConnections();
     log.info({}, 'stopped');
   };
-  return ok({ address: bound.value.address, stop });
+  for (const request of client.service.requests) warnOfLimits(request, log);
+  return ok({ address: bound.value.address, metrics: () => routes.metrics.asJson(), stop });
+}
+
+/** Returns what the client of a gateway needs besides its addresses and credentials. */
+export function clientSettings(log: Logger): ClientSettings {
+  const onConnection = (peer: string, problem: string | null): void =>
+    problem === null
+      ? log.info({ peer }, 'connected')
+      : log.warn({ peer, problem }, 'disconnected');
+  return { onConnection, followsUpgrades: true };
+}
+
+function warnOfLimits(request: RequestChannel, log: Logger): void {
+  const { name: channel, until } = request;
+  const ambiguity = whyAmbiguous(request);
+  if (ambiguity !== null) log.warn({ channel }, `requests get 501: ${ambiguity}`);
+  if (until.length > 0) return;
+  log.warn({ channel }, 'no `issue .. until` names a reply, so requests get 202 and no answer');
 }
 
 /** One HTTP request. `channel` is empty unless the path names one. */
@@ -127,7 +149,7 @@ const routesOf = memoized((service: Service) => ({
 
 class Routes {
   readonly #options: GatewayOptions;
-  readonly #metrics: GatewayMetrics;
+  readonly metrics: GatewayMetrics;
   readonly #loggedAt = new Map<GatewayErrorCode, number>();
   readonly #admission: Admission;
   readonly #readiness: Readiness;
@@ -142,7 +164,7 @@ class Routes {
     this.#admission = admission;
     this.#callerOf = authenticator(options.token);
     this.#readiness = new Readiness(client, options.findAbsent);
-    this.#metrics = new GatewayMetrics(() => client.statistics());
+    this.metrics = new GatewayMetrics(options.name, () => client.statistics());
   }
 
   get #routes(): ReturnType<typeof routesOf> {
@@ -253,10 +275,10 @@ class Routes {
     } else if (path === '/openapi.json') {
       this.#write(response, 200, 'application/json', this.#routes.openApi);
     } else if (path === '/metrics') {
-      this.#scrape ??= this.#metrics.text(this.#options.moreMetrics).finally(() => {
+      this.#scrape ??= this.metrics.text(this.#options.moreMetrics).finally(() => {
         this.#scrape = null;
       });
-      this.#write(response, 200, this.#metrics.contentType, await this.#scrape);
+      this.#write(response, 200, this.metrics.contentType, await this.#scrape);
     } else {
       const problem = path === '/readyz' ? await this.#whyNotReady(exchange.request) : null;
       const status = problem ? 503 : 200;
@@ -298,7 +320,7 @@ class Routes {
   }
 
   #respond({ response, channel, began }: Exchange, status: number, body: unknown): void {
-    this.#metrics.record(channel, status, systemClock.now() - began);
+    this.metrics.record(channel, status, systemClock.now() - began);
     this.#write(response, status, 'application/json', `${JSON.stringify(body)}\n`);
   }
 

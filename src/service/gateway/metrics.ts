@@ -15,9 +15,9 @@ export class GatewayMetrics {
   /** Requests by channel and status. They reach the counter at a scrape, which costs less. */
   readonly #counts = new Map<string, Map<number, number>>();
 
-  constructor(statistics: () => ClientStatistics) {
+  constructor(name: string, statistics: () => ClientStatistics) {
     const registers = [this.#registry];
-    this.#registry.setDefaultLabels({ node: 'gateway' });
+    this.#registry.setDefaultLabels({ node: name });
     this.#requests = new Counter({
       name: 'compart_gateway_requests_total',
       help: 'HTTP requests by channel and status. The channel is empty if there is no such channel.',
@@ -51,14 +51,16 @@ export class GatewayMetrics {
     if (channel !== '') this.#duration.observe({ channel }, elapsedMs / 1000);
   }
 
-  /** Returns the exposition text, in which each family appears once for all processes. */
-  async text(more: MoreMetrics | undefined): Promise<string> {
+  asJson(): ReturnType<MoreMetrics> {
     for (const [channel, counts] of this.#counts) {
       for (const [code, count] of counts) this.#requests.inc({ channel, code }, count);
     }
     this.#counts.clear();
-    if (more === undefined) return this.#registry.metrics();
-    const all = await Promise.all([this.#registry.getMetricsAsJSON(), more()]);
-    return AggregatorRegistry.aggregate(all).metrics();
+    return this.#registry.getMetricsAsJSON();
+  }
+
+  /** Returns the exposition text, in which each family appears once for all processes. */
+  async text(more: MoreMetrics = async () => []): Promise<string> {
+    return AggregatorRegistry.aggregate(await Promise.all([this.asJson(), more()])).metrics();
   }
 }

@@ -1,6 +1,8 @@
 /** The control messages that the supervisor and its nodes exchange over IPC. */
 
 import type { MetricObjectWithValues, MetricValue } from 'prom-client';
+import type { LocalNetwork } from '../wire/local-network.ts';
+import type { SocketHandle } from '../wire/sockets.ts';
 import type { Address } from '../wire/stream.ts';
 import type { NodeFailure, NodeSettings } from './serve-node.ts';
 import type { NodeStatus } from './status.ts';
@@ -63,16 +65,39 @@ export type FromNode =
   | { readonly kind: 'metrics'; readonly metrics: readonly MetricObject[] }
   | { readonly kind: 'failed'; readonly failure: NodeFailure };
 
-/** A message for one node of a host. The supervisor chooses the number when it starts the node. */
-export interface ToHost {
-  readonly node: number;
-  readonly message: ToNode;
+/**
+ * Starts something other than a node in a host, such as a gateway. The message carries a listening
+ * socket. `module` is the URL of a module that exports `startSidecar(settings, environment)`.
+ */
+export interface StartSidecar {
+  readonly kind: 'sidecar';
+  readonly module: string;
+  readonly settings: unknown;
 }
 
-export interface FromHost {
+export interface SidecarEnvironment<From = unknown> {
+  /** Connects to the nodes of this host. */
+  readonly network: LocalNetwork;
+  readonly listener: SocketHandle;
+  readonly send: (message: From) => void;
+}
+
+/** It gets all later messages to its number, except `stop`. */
+export interface Sidecar<To = unknown> {
+  readonly handle: (message: To) => unknown;
+  readonly stop: () => Promise<void>;
+}
+
+/** A message for one node or sidecar of a host. The supervisor chooses the number at its start. */
+export interface ToHost<Message = ToNode | StartSidecar> {
+  readonly node: number;
+  readonly message: Message;
+}
+
+export interface FromHost<Message = FromNode> {
   readonly node: number;
   /** Null once the node has stopped or failed, and has released its folder and ports. */
-  readonly message: FromNode | null;
+  readonly message: Message | null;
 }
 
 /**

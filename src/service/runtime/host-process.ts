@@ -7,15 +7,17 @@
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
-import { invariant } from '../../base/assert.ts';
 import { LocalNetwork } from '../wire/local-network.ts';
-import { systemClock, wallClockMs } from '../wire/sockets.ts';
+import { type SocketHandle, systemClock, wallClockMs } from '../wire/sockets.ts';
 import {
   CHILD_FLAG,
   type FromHost,
   type FromNode,
   type NodeCommand,
+  type Sidecar,
+  type SidecarEnvironment,
   type StartNode,
+  type StartSidecar,
   type ToHost,
 } from './control.ts';
 import { type Logger, newLogger } from './logger.ts';
@@ -30,10 +32,12 @@ export const HOST_ENTRY: string = fileURLToPath(import.meta.url);
 /** See `holdYoungGeneration`. This is CPU time, because a starved host starts slowly. */
 const holdUs = 5_000_000;
 let heldUntilUs = Number.POSITIVE_INFINITY;
+let isReporting = false;
 
 /** By the number that the supervisor has given them. */
 const nodes = new Map<number, HostedNode>();
 const threads = new Map<number, NodeThread>();
+const sidecars = new Map<number, Promise<Sidecar>>();
 const network = new LocalNetwork();
 const throttle = new Throttle(systemClock, () => cpuUs() / 1000);
 const neverNotified = new Int32Array(new SharedArrayBuffer(4));
@@ -46,7 +50,7 @@ function runThrottled(call: () => void): void {
 }
 
 /** Resolves once the message has left, or cannot leave. */
-function sendToSupervisor(message: FromHost): Promise<unknown> {
+function sendToSupervisor(message: FromHost<unknown>): Promise<unknown> {
   if (parentPort !== null) return Promise.resolve(parentPort.postMessage(message));
   return new Promise((resolve) => process.send?.(message, resolve));
 }
@@ -139,10 +143,32 @@ class HostedNode {
   }
 }
 
-function handleControlMessage({ node, message }: ToHost): void {
-  if (message.kind !== 'start') (nodes.get(node) ?? threads.get(node))?.handle(message);
+function handleControlMessage({ node, message }: ToHost, socket?: unknown): void {
+  const sidecar = sidecars.get(node);
+  if (message.kind === 'sidecar')
+    sidecars.set(node, loadSidecar(node, message, socket as SocketHandle));
+  else if (sidecar !== undefined)
+    void (message.kind === 'stop'
+      ? stopSidecar(node)
+      : sidecar.then(({ handle }) => handle(message)));
+  else if (message.kind !== 'start') (nodes.get(node) ?? threads.get(node))?.handle(message);
   else if (message.needsThread && parentPort === null) void runInThread(node, message);
   else nodes.set(node, new HostedNode(node, message));
+}
+
+async function loadSidecar(
+  node: number,
+  start: StartSidecar,
+  listener: SocketHandle,
+): Promise<Sidecar> {
+  const send = (message: unknown): void => void sendToSupervisor({ node, message });
+  const environment: SidecarEnvironment = { network, listener, send };
+  return (await import(start.module)).startSidecar(start.settings, environment);
+}
+
+async function stopSidecar(node: number): Promise<void> {
+  await (await sidecars.get(node))?.stop();
+  if (sidecars.delete(node)) await sendToSupervisor({ node, message: null });
 }
 
 async function runInThread(node: number, message: StartNode): Promise<void> {
@@ -170,7 +196,8 @@ function releaseYoungGeneration(): void {
 
 /** One timer serves all nodes, because waking up is most of what an idle host costs. */
 function startReports({ message }: ToHost): void {
-  invariant(message.kind === 'start', 'the first message starts a node');
+  if (isReporting || message.kind !== 'start') return;
+  isReporting = true;
   setInterval(() => {
     const usage = readUsage();
     if (usage.cpuUs > heldUntilUs) releaseYoungGeneration();
@@ -179,6 +206,8 @@ function startReports({ message }: ToHost): void {
 }
 
 async function stopAndExit(): Promise<void> {
+  // The last requests of a gateway need the nodes.
+  await Promise.all(Array.from(sidecars.values(), async (sidecar) => (await sidecar).stop()));
   await Promise.all([...nodes.values(), ...threads.values()].map((node) => node.stop()));
   process.exit(0);
 }
@@ -194,7 +223,7 @@ async function reportBug(thrown: unknown): Promise<void> {
 function serve(supervisor: NodeJS.Process | MessagePort): void {
   // Each node unlocks its folder when the process exits.
   process.setMaxListeners(0);
-  supervisor.once('message', startReports);
+  supervisor.on('message', startReports);
   supervisor.on('message', handleControlMessage);
   process.on('uncaughtException', reportBug);
   process.on('unhandledRejection', reportBug);

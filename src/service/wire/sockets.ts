@@ -1,10 +1,11 @@
 /** The real clock, and streams over TCP and Unix sockets, with mutual TLS or without. */
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import net, { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import {
   connect as connectTls,
   createSecureContext,
   createServer as createTlsServer,
 } from 'node:tls';
+import { getSystemErrorName } from 'node:util';
 import { err, ok, type Result } from '../../base/result.ts';
 import { ByteWriter } from './byte-writer.ts';
 import { TAG, writeJsonFrame } from './handshake.ts';
@@ -111,16 +112,45 @@ export function listenAt(
 }
 
 /** Makes any server listen. The result is that of `listenAt`. */
-export async function bind(server: Server, address: Address): Promise<Result<Listener, string>> {
+export async function bind(
+  server: Server,
+  to: Address | SocketHandle,
+): Promise<Result<Listener, string>> {
   const problem = await new Promise<string | null>((resolve) => {
     server.on('error', (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));
-    server.listen(endpointOf(address), () => resolve(null));
+    server.listen('kind' in to ? endpointOf(to) : to, () => resolve(null));
   });
   if (problem !== null) return err(problem);
-  const bound = server.address();
-  const isTcp = address.kind === 'tcp' && typeof bound === 'object' && bound !== null;
   const close = (): void => void server.close();
-  return ok({ address: isTcp ? { ...address, port: bound.port } : address, close });
+  if ('kind' in to && to.kind === 'unix') return ok({ address: to, close });
+  const { address, port } = server.address() as AddressInfo;
+  return ok({ address: { kind: 'tcp', host: 'kind' in to ? to.host : address, port }, close });
+}
+
+/** A bound socket, which a message to a child process can carry. */
+export interface SocketHandle {
+  readonly close: () => void;
+}
+
+export interface SharedSocket extends Listener {
+  readonly handle: SocketHandle;
+}
+
+/** Binds a socket from which only child processes accept. The result is that of `listenAt`. */
+export async function bindShared(
+  host: string,
+  port: number,
+): Promise<Result<SharedSocket, string>> {
+  // A handle alone would report a taken port only once it listens.
+  const trial = createServer();
+  const bound = await bind(trial, { kind: 'tcp', host, port });
+  if (bound.kind === 'err') return bound;
+  const { port: free } = trial.address() as AddressInfo;
+  trial.close();
+  // Every public server accepts connections itself. `node:cluster` uses this function too.
+  const handle: SocketHandle | number = Reflect.get(net, '_createServerHandle')(host, free, 4);
+  if (typeof handle === 'number') return err(getSystemErrorName(handle));
+  return ok({ address: bound.value.address, handle, close: () => handle.close() });
 }
 
 function secureServer(credentials: Credentials, options: ListenOptions, accept: Accept): Server {

@@ -62,6 +62,7 @@ export async function setUp(
   const started = await startGateway({
     client,
     listen: { kind: 'tcp', host: '127.0.0.1', port: 0 },
+    name: 'gateway',
     token,
     filesMax,
     log: pino({}, { write: (line) => void lines.push(line) }),

@@ -1,32 +1,34 @@
 /** The supervisor's handles on its child processes: hosts, and compiled engines with one node each. */
 
-import { type ChildProcess, fork, spawn } from 'node:child_process';
+import { type ChildProcess, fork, type SendHandle, spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
 import { parseJson } from '../../../base/json-document.ts';
+import type { SocketHandle } from '../../wire/sockets.ts';
 import {
   CHILD_FLAG,
   controlLine,
   type FromHost,
   type FromNode,
+  type StartSidecar,
   type ToHost,
   type ToNode,
 } from '../control.ts';
 import { HOST_ENTRY } from '../host-process.ts';
 
-/** One node in a child process. */
-export interface NodeChild {
+/** One node or sidecar in a child process. */
+export interface NodeChild<To = ToNode> {
   /** Null if the process could not be started. */
   readonly pid: number | null;
   /** Does nothing if the process is dead. */
-  readonly send: (message: ToNode) => void;
+  readonly send: (message: To | StartSidecar | { kind: 'stop' }, socket?: SocketHandle) => void;
   /** Kills the process, with all its nodes. */
   readonly kill: () => void;
 }
 
-export interface ChildEvents {
-  readonly onMessage: (message: FromNode) => void;
+export interface ChildEvents<From = FromNode> {
+  readonly onMessage: (message: From) => void;
   /**
    * Called exactly once, when the node has left its host or the process has ended. `how` is then the
    * exit status, the signal name, or the error that prevented the start.
@@ -61,7 +63,7 @@ export const collectorFlags: readonly string[] = [
 
 interface HostProcess {
   readonly child: ChildProcess;
-  readonly nodes: Map<number, ChildEvents>;
+  readonly nodes: Map<number, ChildEvents<never>>;
 }
 
 /** A host has a process while it has nodes. After a crash, the first node to return starts another. */
@@ -74,14 +76,15 @@ export class Host {
     this.#options = options;
   }
 
-  /** Adds a node, whose first message must be `start`. Throws the system error if that fails. */
-  add(events: ChildEvents): NodeChild {
+  /** Adds a node or a sidecar, whose first message must start it. Throws the system error if that fails. */
+  add<To = ToNode, From = FromNode>(events: ChildEvents<From>): NodeChild<To> {
     this.#current ??= this.#fork();
     const { child, nodes } = this.#current;
     const node = ++this.#lastNode;
     nodes.set(node, events);
-    return handleOf(child, (message) => {
-      if (child.connected) child.send({ node, message } satisfies ToHost, () => undefined);
+    return handleOf(child, (message, socket) => {
+      const sent: ToHost<unknown> = { node, message };
+      if (child.connected) child.send(sent, socket as SendHandle, () => undefined);
     });
   }
 
@@ -99,7 +102,7 @@ export class Host {
       }),
     );
     const host: HostProcess = { child, nodes: new Map() };
-    child.on('message', (message) => this.#handleMessage(host, message as FromHost));
+    child.on('message', (message) => this.#handleMessage(host, message as FromHost<never>));
     watchExit(child, 'exit', (how) => {
       if (this.#current === host) this.#current = null;
       for (const { onExit } of host.nodes.values()) onExit(how);
@@ -108,7 +111,7 @@ export class Host {
     return host;
   }
 
-  #handleMessage(host: HostProcess, { node, message }: FromHost): void {
+  #handleMessage(host: HostProcess, { node, message }: FromHost<never>): void {
     const events = host.nodes.get(node);
     if (events === undefined) return;
     if (message !== null) events.onMessage(message);
@@ -142,10 +145,10 @@ export function spawnBinary(binary: string, logFile: string, events: ChildEvents
   socket.on('error', () => undefined);
   // The last lines may arrive after `exit`, but not after `close`.
   watchExit(child, 'close', events.onExit);
-  return handleOf(child, (message) => socket.write(controlLine(message)));
+  return handleOf(child, (message) => socket.write(controlLine(message as ToNode)));
 }
 
-function handleOf(child: ChildProcess, send: NodeChild['send']): NodeChild {
+function handleOf<To>(child: ChildProcess, send: NodeChild<To>['send']): NodeChild<To> {
   return { pid: child.pid ?? null, send, kill: () => child.kill('SIGKILL') };
 }
 

@@ -37,6 +37,7 @@ export const credentialDays = 3650;
 export type Running = Pick<
   Supervisor,
   | 'nodes'
+  | 'sharedHosts'
   | 'failures'
   | 'hasFailed'
   | 'credentials'
@@ -89,6 +90,11 @@ export class Supervisor {
       const pid = child?.pid ?? null;
       return { identity, phase, pid, address, incarnation, restarts, status, faults };
     });
+  }
+
+  /** Empty if each node has a process to itself. */
+  get sharedHosts(): readonly Host[] {
+    return [...new Set(this.topology.nodes.flatMap((node) => this.#options.hostOf(node) ?? []))];
   }
 
   /** The address of each node by index; null until the node has first listened. */

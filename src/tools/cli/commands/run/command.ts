@@ -116,7 +116,7 @@ async function deploy(terminal: Terminal, deployed: Deployed): Promise<ExitStatu
     if (problem !== null) return failed(terminal, problem.message, flags.json);
     const { load: clients, deployment } = options;
     const http =
-      deployed.http && (await startHttp(supervisor, folder, deployed.http, deployment.functions));
+      deployed.http && (await startHttp(supervisor, deployed.http, { ...deployment, folder }));
     if (http?.kind === 'err') {
       await supervisor.stop();
       return reportFailure(terminal, http.error, flags.json);

@@ -1,23 +1,29 @@
-/** `run --http PORT`: a gateway in the supervisor's process. */
+/** `run --http PORT`: gateways in the hosts of the deployment, which share one port. */
 
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { at } from '../../../../base/assert.ts';
 import { err, ok, type Result } from '../../../../base/result.ts';
-import type { ExternalFunctions } from '../../../../engine/exec/functions.ts';
 import type { Program } from '../../../../language/ir/program.ts';
 import type { SourceTypes } from '../../../../language/ir/type.ts';
 import { describeService } from '../../../../service/client/describe.ts';
 import type { Service } from '../../../../service/client/service.ts';
 import { exampleOf, inputShape } from '../../../../service/client/shape.ts';
 import { pathOf } from '../../../../service/gateway/openapi.ts';
+import { GatewayPool } from '../../../../service/gateway/pool.ts';
 import { probesReachAll } from '../../../../service/gateway/readiness.ts';
-import { newLogger } from '../../../../service/runtime/logger.ts';
+import { Host } from '../../../../service/runtime/supervisor/child.ts';
+import type { DeploymentOptions } from '../../../../service/runtime/supervisor/deployment-options.ts';
 import type { Running } from '../../../../service/runtime/supervisor/supervisor.ts';
-import { systemClock } from '../../../../service/wire/sockets.ts';
+import {
+  type Credentials,
+  clientRanges,
+  readCredentials,
+} from '../../../../service/wire/identity.ts';
+import { bindShared } from '../../../../service/wire/sockets.ts';
 import { printAddress } from '../../../../service/wire/stream.ts';
 import type { Failure } from '../../failure.ts';
-import { cannotStart, checkToken, serve } from '../gateway/serve.ts';
+import { cannotListen, cannotStart, checkToken, openFilesMax } from '../gateway/serve.ts';
 
 export interface HttpSettings {
   readonly service: Service;
@@ -48,36 +54,49 @@ export function prepareHttp(
   return ok({ service, port, token: checked.value, isProbed: probesReachAll(program, service) });
 }
 
-/** Serves a deployment that has started in `folder`. */
+/** A gateway with fewer client ids could not keep its core busy. */
+const idsMin = 128;
+
+/** Serves a deployment that has started. If it has no shared host, one gateway gets a host of its own. */
 export async function startHttp(
-  supervisor: Running,
-  folder: string,
+  deployment: Running,
   { service, port, token: given, isProbed }: HttpSettings,
-  functions: ExternalFunctions,
+  options: Omit<DeploymentOptions, 'onEvent'>,
 ): Promise<Result<RunGateway, Failure>> {
+  const { folder, functionsFile, isSecure } = options;
   const token = given ?? randomBytes(24).toString('hex');
-  const identity = join(supervisor.credentialsFolder, 'clients', 'gateway-0');
-  const isSecure = supervisor.credentials !== null;
-  const gateway = await serve({
-    service,
-    connect: {
-      peers: join(folder, 'peers.json'),
-      credentials: isSecure ? identity : null,
-      functions,
-      // Without credentials, any ids will do that neither `--clients` nor applications start from.
-      ...(isSecure ? {} : { ids: { first: 2 ** 30, last: 2 ** 30 + 1023 } }),
-    },
-    listen: { kind: 'tcp', host: '127.0.0.1', port },
-    token,
-    log: newLogger('gateway', systemClock, join(folder, 'logs', 'gateway.log')),
-    findAbsent: isProbed ? null : (waitMs) => supervisor.silentNodes(waitMs),
-    moreMetrics: () => supervisor.metrics(),
+  const listen = { kind: 'tcp', host: '127.0.0.1', port } as const;
+  const identity = join(deployment.credentialsFolder, 'clients', 'gateway-0');
+  let credentials: Credentials | null = null;
+  try {
+    if (isSecure) credentials = readCredentials(identity, Date.now());
+  } catch (thrown) {
+    return err(
+      cannotStart(`the credentials in ${identity} cannot be used: ${(thrown as Error).message}`),
+    );
+  }
+  // Without credentials, any ids will do that neither `--clients` nor applications start from.
+  const anyIds = { first: 2 ** 30, last: 2 ** 30 + 1023 };
+  const ranges = credentials === null ? [{ count: 1024 }] : clientRanges(credentials);
+  const most = Math.max(1, Math.min(...ranges.map(({ count }) => Math.floor(count / idsMin))));
+  const logFile = join(folder, 'logs', 'gateway.log');
+  const shared = deployment.sharedHosts.slice(0, most);
+  const socket = await bindShared(listen.host, port);
+  if (socket.kind === 'err') return err(cannotListen(listen, socket.error));
+  const pool = new GatewayPool({
+    ...{ service, token, isProbed, functionsFile, logFile, deployment },
+    hosts: shared.length > 0 ? shared : [new Host({ ...options, logFile })],
+    socket: socket.value,
+    connect: { peers: join(folder, 'peers.json'), credentials, ...(!isSecure && { ids: anyIds }) },
+    filesMax: openFilesMax(),
   });
-  if (gateway.kind === 'err') return gateway;
-  const { address, client, stop } = gateway.value;
-  // If it is not ready even then, `/readyz` and every response say why.
-  await client.ready().catch(() => undefined);
-  const url = `http://${printAddress(address)}`;
+  const stop = (): Promise<void> => pool.stop();
+  const problem = await pool.start();
+  if (problem !== null) {
+    await stop();
+    return err(cannotListen(listen, problem));
+  }
+  const url = `http://${printAddress(socket.value.address)}`;
   const request = at(service.requests, 0);
   const call = request.method && { key: 'hello', ...request.method.example };
   const body = JSON.stringify(call ?? exampleOf(inputShape(request), 1, 'hello'));

@@ -60,6 +60,11 @@ export class ManagedRun implements Running {
     );
   }
 
+  /** Those of the directory, which starts first. They outlast all other groups. */
+  get sharedHosts(): Supervisor['sharedHosts'] {
+    return this.#groups()[0]?.[1].sharedHosts ?? [];
+  }
+
   get failures(): Supervisor['failures'] {
     return this.#groups().flatMap(([, { failures }]) => failures);
   }

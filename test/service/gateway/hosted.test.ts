@@ -1,0 +1,70 @@
+/** Under `run --http`, every host serves the one port, so no single process is the way in. */
+
+import { readFileSync } from 'node:fs';
+import { request } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, test } from 'vitest';
+import { soak } from '../../support/tiers.ts';
+import { freshFolder, run } from '../../tools/cli/support.ts';
+import { deploymentToken, served } from '../client/deployment.ts';
+
+function hostPids(): readonly number[] {
+  const { nodes } = JSON.parse(readFileSync('data/groups/g2/deployment.json', 'utf8'));
+  return [...new Set<number>(nodes.map(({ pid }: { pid: number }) => pid))];
+}
+
+/** Sends one request over a new connection. The status is 0 if that breaks. */
+function once(url: string, body?: object): Promise<{ status: number; text: string }> {
+  const headers = { authorization: `Bearer ${deploymentToken}`, prefer: 'wait=120' };
+  return new Promise((resolve) => {
+    const broken = (): void => resolve({ status: 0, text: '' });
+    request(url, { method: body ? 'POST' : 'GET', headers, agent: false }, (response) => {
+      const finish = (chunks: Buffer[]): void =>
+        resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() });
+      response.toArray().then(finish, broken);
+    })
+      .on('error', broken)
+      .end(body && JSON.stringify(body));
+  });
+}
+
+async function waitForGateways(url: string): Promise<void> {
+  const pattern = /^compart_gateway_requests_in_flight\{node="gateway:\d"\}/gm;
+  while ((await once(`${url}/metrics`)).text.match(pattern)?.length !== 3) await sleep(200);
+}
+
+test('a plan on three hosts loses no write while each host hangs and dies', soak, async () => {
+  freshFolder();
+  expect(
+    await run('paxos.ir', '--machines=3', '--rules=batch/commands', '-o', 'plan.json'),
+  ).toMatchObject({ status: 0 });
+  const { url, output, stop } = await served('plan.json');
+  expect(output()).toContain('3 processes for 13 nodes');
+  const written: number[] = [];
+  let next = 0;
+  const put = async (): Promise<number> => {
+    const k = next++;
+    const { status } = await once(`${url}/v1/put`, { k, v: `v${k}` });
+    if (status === 200) written.push(k);
+    return status;
+  };
+  const putMany = () => Promise.all(Array.from({ length: 20 }, put));
+  for (const pid of hostPids()) {
+    await waitForGateways(url);
+    process.kill(pid, 'SIGSTOP');
+    try {
+      expect(new Set(await putMany())).toEqual(new Set([200]));
+    } finally {
+      process.kill(pid, 'SIGCONT');
+    }
+    const during = putMany();
+    await put();
+    process.kill(pid, 'SIGKILL');
+    await during;
+    expect(new Set(await putMany())).toEqual(new Set([200]));
+  }
+  await waitForGateways(url);
+  const values = await Promise.all(written.map((k) => once(`${url}/v1/get`, { k })));
+  expect(values.map(({ text }) => JSON.parse(text).v)).toEqual(written.map((k) => `v${k}`));
+  expect(await stop()).toBe(0);
+});
