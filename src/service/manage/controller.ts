@@ -150,7 +150,8 @@ export class Controller {
         state !== 'retiring' || busy.includes(id) || !mayStop;
       const groups: Group[] = [];
       for (const group of catalog.groups.filter(isNeeded)) {
-        const address = await this.#platform.start(group.id, await admin.releaseOf(group));
+        const release = await admin.releaseOf(group);
+        const address = await this.#platform.start(group.id, release, catalog.room);
         groups.push({ ...group, address });
       }
       return { ...catalog, room: this.#platform.room(), groups };

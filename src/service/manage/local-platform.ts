@@ -70,8 +70,7 @@ export class LocalPlatform extends Platform {
     return ids.map((id) => [id, decodeRecord(readFileSync(`${this.#folderOf(id)}.group`))]);
   }
 
-  protected async createRecord(id: number, proposed: GroupRecord): Promise<GroupRecord> {
-    const record = { ...proposed, hasOwnHosts: !this.room().sharesHosts };
+  protected async createRecord(id: number, record: GroupRecord): Promise<GroupRecord> {
     replaceFile(`${this.#folderOf(id)}.group`, encodeRecord(record));
     return record;
   }

@@ -55,11 +55,15 @@ export abstract class Platform {
     await this.publishDirectories(await Promise.all(started));
   }
 
-  /** Resolves once the addresses are known. The processes need not be ready. */
-  async start(id: number, release: Release): Promise<GroupAddress> {
+  /**
+   * Resolves once the addresses are known. The processes need not be ready. `room` is that of the
+   * catalog, against which the data of a new group was weighed.
+   */
+  async start(id: number, release: Release, room?: GroupRoom): Promise<GroupAddress> {
+    const hasOwnHosts = room?.sharesHosts === false;
     const record =
       this.#records.get(id) ??
-      (await this.createRecord(id, { identity: randomInt(2 ** 47), release }));
+      (await this.createRecord(id, { identity: randomInt(2 ** 47), release, hasOwnHosts }));
     this.#records.set(id, record);
     return this.run(id, record);
   }

@@ -4,7 +4,7 @@
 
 import { X509Certificate } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
-import { Counter, exponentialBuckets, Gauge, Histogram, Registry } from 'prom-client';
+import { Counter, exponentialBuckets, Gauge, type Metric, Registry } from 'prom-client';
 import type { Credentials } from '../wire/identity.ts';
 import type { Counters, NodeStatus, Timings } from './status.ts';
 
@@ -85,17 +85,39 @@ export function nodeMetrics(node: string, status: () => NodeStatus): NodeMetrics
       }
     },
   });
-  const timing = (name: keyof Timings): ((ms: number) => void) => {
-    const histogram = new Histogram({
-      name: `compart_${name}_duration_seconds`,
-      help: durations[name],
-      buckets: exponentialBuckets(1 / 2 ** 14, 4, 9),
-      registers,
-    });
-    return (ms) => histogram.observe(ms / 1000);
-  };
+  const timing = (name: keyof Timings) =>
+    addDurations(registry, `compart_${name}_duration_seconds`, durations[name]);
   const timings = { batch: timing('batch'), flush: timing('flush'), quota: timing('quota') };
   return { registry, timings, server: serve(registry, status) };
+}
+
+const bucketSeconds = exponentialBuckets(1 / 2 ** 14, 4, 9);
+
+/**
+ * Adds a histogram, and returns the function that counts a duration in milliseconds. The library's own
+ * histogram would check and hash labels in every round.
+ */
+function addDurations(registry: Registry, name: string, help: string): (ms: number) => void {
+  const buckets = [...bucketSeconds, Infinity].map((bound) => ({ bound, count: 0 }));
+  let [sum, count] = [0, 0];
+  const series = (suffix: string, value: number, labels = {}) => {
+    return { metricName: `${name}_${suffix}`, value, labels };
+  };
+  const get = async () => {
+    const values = buckets.map(({ bound, count }) =>
+      series('bucket', count, { le: bound === Infinity ? '+Inf' : bound }),
+    );
+    values.push(series('sum', sum), series('count', count));
+    return { name, help, type: 'histogram', aggregator: 'sum', values };
+  };
+  // A registry reads only these two members.
+  registry.registerMetric({ name, get } as unknown as Metric);
+  return (ms) => {
+    const seconds = ms / 1000;
+    sum += seconds;
+    count += 1;
+    for (const bucket of buckets) if (seconds <= bucket.bound) bucket.count += 1;
+  };
 }
 
 type AddMetric = (name: string, help: string, read: () => number) => void;

@@ -1,7 +1,7 @@
 /**
  * What a node keeps in its folder besides its log. `node.json` has the numbers that must
  * rise from one start to the next, and the volumes of its peers. `program.json` tells `migrate`
- * what the log means. `marks.ts` has two more files.
+ * what the log means. `marks.ts` has one more file.
  */
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ import { fileNameOf } from '../wire/identity.ts';
 import { crc32c } from './log/crc32c.ts';
 import type { Disk } from './log/disk.ts';
 import { damagedFolderRemedy } from './log/recovery.ts';
-import { MARKS_FILE, type Mark, type Marks, wasRestored } from './marks.ts';
+import { MARKS_FILE, type Mark, type Marks } from './marks.ts';
 
 export const VOLUME_FILE = 'node.json';
 export const PROGRAM_FILE = 'program.json';
@@ -105,11 +105,8 @@ export function withNextLife(record: VolumeRecord, nowMs: number, tick: number):
   };
 }
 
-/**
- * Notes whether the folder may have been copied since its last start. `tick` is the last tick that was
- * recovered. Throws system errors.
- */
-export function withOrigin(disk: Disk, record: VolumeRecord, tick: number): VolumeRecord {
+/** Notes whether the folder may have been copied since its last start. Throws system errors. */
+export function withOrigin(disk: Disk, record: VolumeRecord): VolumeRecord {
   const files = disk.list();
   if (!files.includes(ORIGIN_FILE)) disk.create(ORIGIN_FILE).close();
   disk.remove(VOUCHED_FILE);
@@ -117,7 +114,7 @@ export function withOrigin(disk: Disk, record: VolumeRecord, tick: number): Volu
   const origin = disk.changedAt(ORIGIN_FILE);
   // A folder from `migrate` has joined without a start, and nothing tells it from its copies.
   const isNew = record.starts === 0 && !record.hasJoined;
-  const hasChanged = !isNew && (record.origin !== origin || wasRestored(disk, tick));
+  const hasChanged = !isNew && record.origin !== origin;
   const isCopy = (hasChanged || record.isCopy === true) && !files.includes(VOUCHED_FILE);
   return { ...record, origin, isCopy };
 }

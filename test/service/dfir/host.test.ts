@@ -3,7 +3,7 @@
  * engine cover attacks, faulty networks, damaged folders and migration.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -177,7 +177,7 @@ describe('a single node', integration, () => {
   );
 
   test('both engines tell a folder from its copy', async () => {
-    const { cluster, folder, call } = await storeOn('both');
+    const { cluster, folder } = await storeOn('both');
     await cluster.start();
     let restarts = 0;
     const isCopyAfterRestart = async (): Promise<unknown> => {
@@ -186,24 +186,10 @@ describe('a single node', integration, () => {
       await cluster.until(([server]) => server?.restarts === restarts && server.phase === 'up');
       return JSON.parse(readFileSync(join(folder, 'node.json'), 'utf8')).isCopy;
     };
-    // The engines take turns, so each gets every step once.
+    // The engines take turns, and a round has three steps, so each engine gets every step once.
     for (let round = 0; round < 2; round++) {
       expect(await isCopyAfterRestart()).toBe(false);
       rmSync(join(folder, 'origin'));
-      expect(await isCopyAfterRestart()).toBe(true);
-      writeFileSync(join(folder, 'vouched'), '');
-      expect(await isCopyAfterRestart()).toBe(false);
-      const paths = readdirSync(folder).map((file) => join(folder, file));
-      const old = new Map(paths.map((path) => [path, readFileSync(path)]));
-      await call('put', round, 'new');
-      process.kill(cluster.pidOf('server'), 'SIGSTOP');
-      for (const [path, bytes] of old)
-        if (!readFileSync(path).equals(bytes)) writeFileSync(path, bytes);
-      expect(await isCopyAfterRestart()).toBe(true);
-      writeFileSync(join(folder, 'vouched'), '');
-      expect(await isCopyAfterRestart()).toBe(false);
-      process.kill(cluster.pidOf('server'), 'SIGSTOP');
-      utimesSync(join(folder, 'marks'), 0, 0);
       expect(await isCopyAfterRestart()).toBe(true);
       writeFileSync(join(folder, 'vouched'), '');
       expect(await isCopyAfterRestart()).toBe(false);

@@ -1,13 +1,10 @@
 /** A node that has lost durable ticks never evaluates again, in virtual time. */
 
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { shippedText } from '../../../bench/shipped.ts';
 import { at } from '../../../src/base/assert.ts';
 import { defaultRuntimeLimits } from '../../../src/service/runtime/limits.ts';
-import { folderDisk } from '../../../src/service/runtime/log/disk.ts';
-import { Marks, wasRestored } from '../../../src/service/runtime/marks.ts';
+import { Marks } from '../../../src/service/runtime/marks.ts';
 import {
   newVolume,
   readVolume,
@@ -15,7 +12,6 @@ import {
   withOrigin,
 } from '../../../src/service/runtime/volume.ts';
 import { soak } from '../../support/tiers.ts';
-import { freshFolder } from '../../tools/cli/support.ts';
 import { MemoryCluster } from './support/memory-cluster.ts';
 import { type MemoryDisk, memoryDisk } from './support/memory-disk.ts';
 import { programOf } from './support/values.ts';
@@ -40,12 +36,16 @@ function testsOf(protocol: string, victim: string, peers: readonly string[]): vo
   const program = programOf(shippedText(protocol), protocol);
 
   /** Returns a cluster that has just been killed, and a copy of the victim's disk from its run. */
-  function killed(): { cluster: MemoryCluster; old: MemoryDisk; others: readonly string[] } {
+  function killed(ageMs = 300): {
+    cluster: MemoryCluster;
+    old: MemoryDisk;
+    others: readonly string[];
+  } {
     const cluster = new MemoryCluster(program, { clients: 1, messageMs: 0.1 });
     cluster.load.start({ kind: 'closed', clients: 1, commands: null });
     expect(cluster.run(2000)).toBeGreaterThan(0);
     const old = copyOf(cluster.process(victim).disk);
-    expect(cluster.run(300)).toBeGreaterThan(0);
+    expect(cluster.run(ageMs)).toBeGreaterThan(0);
     for (const process of cluster.processes) process.kill();
     const others = cluster.topology.nodes.map(({ name }) => name).filter((name) => name !== victim);
     return { cluster, old, others };
@@ -81,6 +81,14 @@ function testsOf(protocol: string, victim: string, peers: readonly string[]): vo
     expect(() => cluster.restart(victim)).toThrow('this folder is an old copy');
   });
 
+  test('a peer that has acted on a write refuses a copy without it, however young', () => {
+    const { cluster, old, others } = killed(30);
+    for (const name of others) cluster.restart(name);
+    cluster.restart(victim, old);
+    cluster.run(3000);
+    expect(cluster.process(victim).failure).toContain('has seen later writes of this node');
+  });
+
   test('any one peer that it sends to refuses the copy, however late that peer returns', () => {
     for (const peer of peers) {
       const { cluster, old } = killed();
@@ -107,16 +115,14 @@ function testsOf(protocol: string, victim: string, peers: readonly string[]): vo
       expect(status().waitsFor).toContain('its folder is the latest');
       expect(status().counters.ticks).toBe(0);
     }
-    for (const missing of ['origin', 'tick']) {
-      restartOn(
-        edited(cluster.process(victim).disk, missing, () => null),
-        'without empty files',
-      );
-      expect(status().counters.ticks).toBe(0);
-      cluster.process(victim).disk.create('vouched');
-      restartOn(cluster.process(victim).disk, 'without empty files');
-      expect(status().counters.ticks).toBeGreaterThan(0);
-    }
+    restartOn(
+      edited(cluster.process(victim).disk, 'origin', () => null),
+      'without empty files',
+    );
+    expect(status().counters.ticks).toBe(0);
+    cluster.process(victim).disk.create('vouched');
+    restartOn(cluster.process(victim).disk, 'without empty files');
+    expect(status().counters.ticks).toBeGreaterThan(0);
     restartOn(cluster.process(victim).disk, 'twice copied');
     expect(status().counters.ticks).toBe(0);
     cluster.restart(last);
@@ -176,22 +182,8 @@ test('no flipped bit of node.json goes unnoticed', () => {
   }
 });
 
-test.each([1, 1001, 2 ** 40 + 3])('files that were overwritten in place lack tick %d', (tick) => {
-  const disk = folderDisk(freshFolder());
-  const marks = new Marks(disk, 1);
-  marks.setOwn(0, { life: 1, tick: tick - 1 });
-  marks.create(disk);
-  const old = disk.read('marks');
-  expect(wasRestored(disk, tick - 1)).toBe(false);
-  marks.setOwn(0, { life: 1, tick });
-  marks.write();
-  expect(wasRestored(disk, tick)).toBe(false);
-  writeFileSync(join(disk.name, 'marks'), old);
-  expect(wasRestored(disk, tick - 1)).toBe(true);
-});
-
 test('a folder that has joined without a start, as after `migrate`, may be a copy', () => {
   const record = newVolume('acceptor:0', 'plan');
-  expect(withOrigin(memoryDisk(), record, 0).isCopy).toBe(false);
-  expect(withOrigin(memoryDisk(), { ...record, hasJoined: true }, 0).isCopy).toBe(true);
+  expect(withOrigin(memoryDisk(), record).isCopy).toBe(false);
+  expect(withOrigin(memoryDisk(), { ...record, hasJoined: true }).isCopy).toBe(true);
 });

@@ -4,11 +4,11 @@
  */
 import {
   closeSync,
+  constants,
   fdatasync,
   fdatasyncSync,
   fstatSync,
   fsyncSync,
-  futimesSync,
   openSync,
   readdirSync,
   readSync,
@@ -30,8 +30,6 @@ export interface DiskFile {
   readonly appendBlocking: (bytes: Uint8Array) => void;
   /** Replaces the start of the file. */
   readonly overwriteBlocking: (bytes: Uint8Array) => void;
-  /** Sets the time of the last write, in milliseconds since 1970. */
-  readonly setModifiedMs: (ms: number) => void;
   readonly syncBlocking: () => void;
   readonly close: () => void;
 }
@@ -45,12 +43,11 @@ export interface Disk {
   readonly read: (file: string, from?: number, length?: number) => Buffer;
   /** Returns the time of the file's last change of status, which no copy can preserve. */
   readonly changedAt: (file: string) => string;
-  /** Returns the time of the file's last write, in whole milliseconds since 1970. */
-  readonly modifiedMs: (file: string) => number;
-  /** Checks whether a tool has set the time of the file's last write back, as `rsync -a` does. */
-  readonly isBackdated: (file: string) => boolean;
-  /** Creates an empty file, replacing any file of that name. */
-  readonly create: (file: string) => DiskFile;
+  /**
+   * Creates an empty file, replacing any file of that name. `isAlwaysSynced` announces a `sync` after
+   * every write, so that both can share a system call.
+   */
+  readonly create: (file: string, isAlwaysSynced?: boolean) => DiskFile;
   /** Renames a file. The new name is durable on return. */
   readonly rename: (from: string, to: string) => void;
   readonly remove: (file: string) => void;
@@ -58,8 +55,8 @@ export interface Disk {
   readonly syncFolder: () => void;
 }
 
-/** A rename also changes the status of a file, but this soon after its last write. */
-const renameMs = 1_000;
+/** On other systems, this flag is missing or promises less than a flush. */
+const hasSyncedWrites = process.platform === 'linux';
 
 /** Returns the disk backed by `folder`, which is created if necessary. Its files are private. */
 export function folderDisk(folder: string): Disk {
@@ -77,12 +74,8 @@ export function folderDisk(folder: string): Disk {
     list: () => readdirSync(folder),
     read: (file, from = 0, length = Infinity) => readRange(join(folder, file), from, length),
     changedAt: (file) => `${statSync(join(folder, file), { bigint: true }).ctimeNs}`,
-    modifiedMs: (file) => Math.round(statSync(join(folder, file)).mtimeMs),
-    isBackdated: (file) => {
-      const status = statSync(join(folder, file), { throwIfNoEntry: false });
-      return status !== undefined && status.ctimeMs - status.mtimeMs > renameMs;
-    },
-    create: (file) => openedFile(openSync(join(folder, file), 'w', 0o600)),
+    create: (file, isAlwaysSynced = false) =>
+      createFile(join(folder, file), isAlwaysSynced && hasSyncedWrites),
     rename: (from, to) => {
       renameSync(join(folder, from), join(folder, to));
       syncFolder();
@@ -110,7 +103,13 @@ function readRange(path: string, from: number, length: number): Buffer {
 const writeAsync = promisify(write);
 const fdatasyncAsync = promisify(fdatasync);
 
-function openedFile(handle: number): DiskFile {
+function createFile(path: string, writesThrough: boolean): DiskFile {
+  const { O_WRONLY, O_CREAT, O_TRUNC, O_DSYNC } = constants;
+  const handle = openSync(
+    path,
+    O_WRONLY | O_CREAT | O_TRUNC | (writesThrough ? O_DSYNC : 0),
+    0o600,
+  );
   return {
     append: async (bytes) => {
       // A nearly full disk accepts some of the bytes and fails on the rest.
@@ -119,7 +118,7 @@ function openedFile(handle: number): DiskFile {
         at += bytesWritten;
       }
     },
-    sync: () => fdatasyncAsync(handle),
+    sync: () => (writesThrough ? Promise.resolve() : fdatasyncAsync(handle)),
     appendBlocking: (bytes) => {
       for (let at = 0; at < bytes.length; ) at += writeSync(handle, bytes, at, bytes.length - at);
     },
@@ -128,7 +127,6 @@ function openedFile(handle: number): DiskFile {
         at += writeSync(handle, bytes, at, bytes.length - at, at);
       }
     },
-    setModifiedMs: (ms) => futimesSync(handle, ms / 1000, ms / 1000),
     syncBlocking: () => fdatasyncSync(handle),
     close: () => closeSync(handle),
   };

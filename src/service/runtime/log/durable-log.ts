@@ -112,7 +112,7 @@ export class DurableLog {
   static #createLogFile({ disk, owner, durability }: LogOptions, tick: number): DiskFile {
     const header = new ByteWriter();
     writeFileHeader(header, owner);
-    const file = disk.create(fileName('log', tick));
+    const file = disk.create(fileName('log', tick), durability === 'group');
     file.appendBlocking(header.written());
     if (durability !== 'none') file.syncBlocking();
     disk.syncFolder();

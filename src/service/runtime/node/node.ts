@@ -13,6 +13,7 @@ import {
   type BatchEvaluator,
   CompiledEvaluator,
   type EvaluatorFactory,
+  type TickOutcome,
 } from '../../../engine/exec/evaluator.ts';
 import {
   type ClausePlaces,
@@ -115,6 +116,10 @@ interface Marker {
 /** With `batching: none`, the number of inputs evaluated before yielding to the network. */
 const unbatchedMax = 64;
 
+function hasEffect({ outbox, changes }: TickOutcome): boolean {
+  return outbox.length > 0 || changes !== null;
+}
+
 export class Node {
   readonly #options: NodeOptions;
   readonly #counters: Counters;
@@ -192,7 +197,7 @@ export class Node {
       onMessage,
       onMark: ({ index }, mark) => {
         options.marks.set(index, mark);
-        this.#schedule();
+        this.#shareMarksSoon();
       },
       onRequest: (channel, fact, bytes) =>
         this.#admission.offer({ kind: 'message', channel, fact }, bytes),
@@ -450,8 +455,7 @@ export class Node {
 
   #processInbox(): void {
     this.#isScheduled = false;
-    // The marks of peers are written before this node acts on the messages behind them.
-    if (this.#phase === 'ended' || !this.#writeMarks(false)) return;
+    if (this.#phase === 'ended') return;
     const { isPaused } = this.#lease;
     if (isPaused && !this.#wasPaused) this.#counters.pauses += 1;
     this.#wasPaused = isPaused;
@@ -515,6 +519,8 @@ export class Node {
     for (const input of own?.left ?? []) this.#enqueue(input);
     for (const each of skipped) this.#survive(this.#describe(each));
     this.#counters.ticks += ticks.length;
+    // The marks of peers are written before the messages behind them have any lasting effect.
+    if (ticks.some(hasEffect) && !this.#writeMarks(false)) return evaluated;
     for (const { outbox, changes } of ticks) {
       // The other processes of a member outlive this one for a while. They must never act on a
       // tick whose flush may still be lost (docs/explanations/arguments.md#real-crashes).
@@ -567,10 +573,10 @@ export class Node {
     this.#counters.flushes += 1;
     timings.flush(now - (this.#flushBegan ?? now));
     this.#flushBegan = tick === log?.appended ? null : now;
-    marks.setOwn(identity.index, { life: volume.read().life, tick });
+    marks.set(identity.index, { life: volume.read().life, tick });
     if (!this.#writeMarks(durability === 'each')) return;
     this.#release(tick);
-    this.#announceSoon();
+    this.#shareMarksSoon();
   }
 
   /** Returns false if the marks could not be written. The node has then ended. */
@@ -587,12 +593,16 @@ export class Node {
     }
   }
 
-  /** Tells the last durable tick also to the peers that get no messages, such as a standby leader. */
-  #announceSoon(): void {
+  /**
+   * Writes the marks that nothing has depended on. Tells the last durable tick also to the peers that
+   * get no messages, such as a standby leader.
+   */
+  #shareMarksSoon(): void {
     if (this.#isAnnouncing) return;
     this.#isAnnouncing = true;
     this.#options.clock.after(this.#options.limits.announceMs, () => {
       this.#isAnnouncing = false;
+      if (this.#isEnded() || !this.#writeMarks(false)) return;
       for (const link of this.#peerLinks) link.announce();
       this.#flush();
     });

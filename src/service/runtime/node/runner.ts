@@ -243,14 +243,10 @@ function beginLife(
   if (tick > 0 && !disk.list().includes(VOLUME_FILE)) {
     return err(`${disk.name}/${VOLUME_FILE} is missing; ${damagedFolderRemedy}`);
   }
-  const located = log === null ? before : withOrigin(disk, before, tick);
-  if (located.isCopy) {
-    options.logger.warn({ folder: disk.name }, copyWarning);
-    // The new marks erase the evidence.
-    writeRecord(disk, located);
-  }
+  const located = log === null ? before : withOrigin(disk, before);
+  if (located.isCopy) options.logger.warn({ folder: disk.name }, copyWarning);
   const record = withNextLife(located, options.wallClockMs(), tick);
-  marks.setOwn(identity.index, { life: record.life, tick });
+  marks.set(identity.index, { life: record.life, tick });
   marks.create(disk);
   writeRecord(disk, record);
   return ok({ record, log });

@@ -10,7 +10,7 @@ import { compiledPath } from '../../../support/compiled.ts';
 export interface DiskFault {
   /** The fault applies to files whose path contains this text. */
   readonly match: string;
-  /** A failing `write` first writes half of its bytes. */
+  /** A failing `write` first writes half of its bytes. With `O_DSYNC`, a flush follows each write. */
   readonly call: 'write' | 'fdatasync';
   /** The error code, or `stall` for a call that never returns. */
   readonly code: string;
@@ -48,10 +48,13 @@ import { syncBuiltinESMExports } from 'node:module';
 import { promisify } from 'node:util';
 
 const files = new Map();
+const synced = new Set();
 const { openSync, readFileSync, writeSync } = fs;
 fs.openSync = (file, ...rest) => {
   const handle = openSync(file, ...rest);
   files.set(handle, String(file));
+  if (rest[0] & fs.constants.O_DSYNC) synced.add(handle);
+  else synced.delete(handle);
   return handle;
 };
 
@@ -75,7 +78,11 @@ for (const call of ['write', 'fdatasync']) {
   const faulty = () => { throw new Error('only through promises'); };
   faulty[promisify.custom] = async (handle, ...rest) => {
     const code = faultAt(call, handle);
-    if (code === null) return real(handle, ...rest);
+    if (code === null) {
+      const result = await real(handle, ...rest);
+      if (call === 'write' && synced.has(handle)) await promisify(fs.fdatasync)(handle);
+      return result;
+    }
     if (code === 'stall') return new Promise(() => undefined);
     if (call === 'write') writeSync(handle, rest[0], rest[1], Math.floor(rest[2] / 2));
     throw new Error(code + ': the disk failed');

@@ -111,14 +111,24 @@ const disk: readonly Mutant[] = [
   {
     name: 'the marks of peers stay in memory',
     file: 'src/service/runtime/node/node.ts',
-    edits: edit(' || !this.#writeMarks(false)', ''),
+    edits: [
+      { from: 'ticks.some(hasEffect) && !this.#writeMarks(false)', to: 'false' },
+      { from: 'this.#isEnded() || !this.#writeMarks(false)', to: 'this.#isEnded()' },
+    ],
     test: 'any one peer that it sends to refuses the copy',
+    testFile: unit('lost-data'),
+  },
+  {
+    name: 'a node acts on a message before it writes the mark ahead of it',
+    file: 'src/service/runtime/node/node.ts',
+    edits: edit('ticks.some(hasEffect) && !this.#writeMarks(false)', 'false'),
+    test: 'a peer that has acted on a write refuses a copy without it',
     testFile: unit('lost-data'),
   },
   {
     name: 'a peer that gets no messages gets no marks',
     file: 'src/service/runtime/node/node.ts',
-    edits: edit('    this.#announceSoon();\n', ''),
+    edits: edit('      for (const link of this.#peerLinks) link.announce();\n', ''),
     test: 'any one peer that it sends to refuses the copy',
     testFile: unit('lost-data'),
   },

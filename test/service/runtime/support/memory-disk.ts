@@ -46,7 +46,6 @@ export function memoryDisk(before: ReadonlyMap<string, Buffer> = new Map()): Mem
       overwriteBlocking: (bytes) => {
         content.all = Buffer.from(bytes);
       },
-      setModifiedMs: () => undefined,
       syncBlocking: syncNow,
       append: async (bytes) => {
         const copy = Buffer.from(bytes);
@@ -69,8 +68,6 @@ export function memoryDisk(before: ReadonlyMap<string, Buffer> = new Map()): Mem
     read: (name, from = 0, length = Infinity) =>
       (files.get(name)?.all ?? Buffer.alloc(0)).subarray(from, from + length),
     changedAt: () => '0',
-    modifiedMs: () => 0,
-    isBackdated: () => false,
     create: fileOf,
     rename: (from, to) => {
       const content = files.get(from);

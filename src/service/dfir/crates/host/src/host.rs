@@ -191,16 +191,14 @@ fn begin_life(program: Program, mut env: Env) -> Result<(Node, Option<String>), 
     }
     let mut next = env.volume.clone();
     if log.is_some() {
-        next.check_origin(&env.disk, tick).map_err(|error| unusable(error.into()))?;
+        next.check_origin(&env.disk).map_err(|error| unusable(error.into()))?;
     }
     if next.is_copy {
         env.logger.warn(json!({ "folder": env.disk.name }), volume::COPY_WARNING);
-        // The new marks erase the evidence.
-        next.update(&env.disk, |_| ()).map_err(|error| unusable(error.into()))?;
     }
     next.begin_next_life(tick);
     env.durable_tick = tick;
-    env.marks.set_own(me.index, Mark { life: next.life, tick });
+    env.marks.set(me.index, Mark { life: next.life, tick });
     env.marks.create(&env.disk).map_err(|error| unusable(error.into()))?;
     env.volume
         .update(&env.disk, |volume| *volume = next)

@@ -1,16 +1,14 @@
 //! The high-water marks of a node: the last durable tick of its own log, and the last that it has
-//! heard of from each peer. `src/service/runtime/marks.ts` documents the files.
+//! heard of from each peer. `src/service/runtime/marks.ts` documents the file.
 
 use crate::disk::Disk;
 use crc32c::crc32c;
 use std::fs::File;
 use std::io;
-use std::os::unix::fs::{FileExt, MetadataExt};
+use std::os::unix::fs::FileExt;
 use std::sync::Arc;
-use std::time::{Duration, UNIX_EPOCH};
 
 pub const FILE: &str = "marks";
-const TICK_FILE: &str = "tick";
 const SLOT_BYTES: usize = 32;
 const CHECKED_BYTES: usize = 16;
 
@@ -21,24 +19,11 @@ pub struct Mark {
     pub tick: u64,
 }
 
-/// Checks whether a tool has replaced files of a folder whose log ends at `tick`.
-pub fn was_restored(disk: &Disk, tick: u64) -> bool {
-    let is_backdated = disk.path(FILE).metadata().is_ok_and(|marks| {
-        (marks.ctime(), marks.ctime_nsec()) > (marks.mtime() + 1, marks.mtime_nsec())
-    });
-    let modified = disk.path(TICK_FILE).metadata().and_then(|status| status.modified());
-    // Node sets the time from a float, which may be slightly off.
-    let limit = UNIX_EPOCH + Duration::from_millis(tick) + Duration::from_micros(500);
-    is_backdated || !modified.is_ok_and(|time| time <= limit)
-}
-
 #[derive(Default)]
 pub struct Marks {
     bytes: Vec<u8>,
     /// A flush in the background holds a second reference.
     file: Option<Arc<File>>,
-    tick_file: Option<File>,
-    unwritten_tick: Option<u64>,
     is_written: bool,
     is_flushed: bool,
 }
@@ -71,22 +56,12 @@ impl Marks {
         self.is_written = false;
     }
 
-    /// Like `set`, for the node that owns the folder.
-    pub fn set_own(&mut self, node: usize, mark: Mark) {
-        self.set(node, mark);
-        self.unwritten_tick = Some(mark.tick);
-    }
-
-    /// Replaces each file atomically and durably, and keeps it open.
+    /// Replaces the file atomically and durably, and keeps it open.
     pub fn create(&mut self, disk: &Disk) -> io::Result<()> {
         disk.replace(FILE, ".new", &self.bytes, true)?;
         self.file = Some(File::options().write(true).open(disk.path(FILE))?.into());
-        let temporary = format!("{TICK_FILE}.new");
-        self.tick_file = Some(disk.create(&temporary, &[], false)?);
-        // After a slow flush, the renamed file would look backdated.
-        self.is_written = false;
-        self.write(false)?;
-        std::fs::rename(disk.path(&temporary), disk.path(TICK_FILE))
+        self.is_written = true;
+        Ok(())
     }
 
     /// Hands the changes to the operating system, and makes them durable if `is_flushed`.
@@ -95,9 +70,6 @@ impl Marks {
         if !self.is_written {
             file.write_all_at(&self.bytes, 0)?;
             (self.is_written, self.is_flushed) = (true, false);
-        }
-        if let (Some(file), Some(tick)) = (&self.tick_file, self.unwritten_tick.take()) {
-            file.set_modified(UNIX_EPOCH + Duration::from_millis(tick))?;
         }
         if is_flushed && !self.is_flushed {
             file.sync_data()?;

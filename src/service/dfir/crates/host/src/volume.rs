@@ -124,8 +124,8 @@ impl Volume {
         Ok(())
     }
 
-    /// Notes whether the folder has been copied since its last start. Its log ends at `tick`.
-    pub fn check_origin(&mut self, disk: &Disk, tick: u64) -> io::Result<()> {
+    /// Notes whether the folder has been copied since its last start.
+    pub fn check_origin(&mut self, disk: &Disk) -> io::Result<()> {
         if !disk.path(ORIGIN_FILE).try_exists()? {
             disk.create(ORIGIN_FILE, &[], false)?;
         }
@@ -136,8 +136,7 @@ impl Volume {
         let origin = (status.ctime() * 1_000_000_000 + status.ctime_nsec()).to_string();
         // A folder from `migrate` has joined without a start, and nothing tells it from its copies.
         let is_new = self.starts == 0 && !self.has_joined;
-        let has_changed =
-            !is_new && (self.origin.as_ref() != Some(&origin) || marks::was_restored(disk, tick));
+        let has_changed = !is_new && self.origin.as_ref() != Some(&origin);
         self.is_copy = (has_changed || self.is_copy) && !is_vouched;
         self.origin = Some(origin);
         Ok(())

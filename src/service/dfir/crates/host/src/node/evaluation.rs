@@ -204,7 +204,7 @@ impl Node {
         self.env.timings.flush.observe(self.env.clock.now() - self.flush_began);
         self.env.durable_tick = flushed;
         let mark = Mark { life: self.env.volume.life, tick: flushed };
-        self.env.marks.set_own(self.env.me.index, mark);
+        self.env.marks.set(self.env.me.index, mark);
         self.write_marks(self.env.settings.durability == Durability::Each);
         if self.announce_deadline == NEVER {
             self.announce_deadline = self.env.clock.after(self.env.limits.announce_ms);
