@@ -1,8 +1,8 @@
 /** The Prometheus metrics of a gateway. */
 
-import { AggregatorRegistry, Counter, Histogram, Registry } from 'prom-client';
+import { AggregatorRegistry, Counter, Registry } from 'prom-client';
 import type { ClientStatistics } from '../client/client.ts';
-import { cpuUs, sampledMetrics } from '../runtime/metrics.ts';
+import { addDurations, cpuUs, sampledMetrics } from '../runtime/metrics.ts';
 
 /** The metrics of other processes, as `Registry.getMetricsAsJSON` returns them. */
 export type MoreMetrics = () => Promise<readonly object[]>;
@@ -11,7 +11,9 @@ export class GatewayMetrics {
   readonly contentType: string = Registry.PROMETHEUS_CONTENT_TYPE;
   readonly #registry = new Registry();
   readonly #requests: Counter<'channel' | 'code'>;
-  readonly #duration: Histogram<'channel'>;
+  readonly #addTimer: ReturnType<typeof addDurations>;
+  /** By channel. */
+  readonly #timers = new Map<string, (ms: number) => void>();
   /** Requests by channel and status. They reach the counter at a scrape, which costs less. */
   readonly #counts = new Map<string, Map<number, number>>();
 
@@ -24,13 +26,12 @@ export class GatewayMetrics {
       labelNames: ['channel', 'code'],
       registers,
     });
-    this.#duration = new Histogram({
-      name: 'compart_gateway_request_duration_seconds',
-      help: 'Time from the headers of a request to its response.',
-      labelNames: ['channel'],
-      buckets: [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
-      registers,
-    });
+    this.#addTimer = addDurations(
+      this.#registry,
+      'compart_gateway_request_duration_seconds',
+      'Time from the headers of a request to its response.',
+      [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
+    );
     const { counter, gauge } = sampledMetrics(this.#registry);
     const of = (field: keyof ClientStatistics) => (): number => statistics()[field];
     gauge('compart_gateway_requests_in_flight', 'Requests that await a reply.', of('inFlight'));
@@ -48,7 +49,10 @@ export class GatewayMetrics {
     const counts = this.#counts.get(channel) ?? new Map<number, number>();
     counts.set(status, (counts.get(status) ?? 0) + 1);
     this.#counts.set(channel, counts);
-    if (channel !== '') this.#duration.observe({ channel }, elapsedMs / 1000);
+    if (channel === '') return;
+    const timer = this.#timers.get(channel) ?? this.#addTimer({ channel });
+    this.#timers.set(channel, timer);
+    timer(elapsedMs);
   }
 
   asJson(): ReturnType<MoreMetrics> {

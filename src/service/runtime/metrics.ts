@@ -86,7 +86,7 @@ export function nodeMetrics(node: string, status: () => NodeStatus): NodeMetrics
     },
   });
   const timing = (name: keyof Timings) =>
-    addDurations(registry, `compart_${name}_duration_seconds`, durations[name]);
+    addDurations(registry, `compart_${name}_duration_seconds`, durations[name], bucketSeconds)({});
   const timings = { batch: timing('batch'), flush: timing('flush'), quota: timing('quota') };
   return { registry, timings, server: serve(registry, status) };
 }
@@ -94,29 +94,41 @@ export function nodeMetrics(node: string, status: () => NodeStatus): NodeMetrics
 const bucketSeconds = exponentialBuckets(1 / 2 ** 14, 4, 9);
 
 /**
- * Adds a histogram, and returns the function that counts a duration in milliseconds. The library's own
- * histogram would check and hash labels in every round.
+ * Adds a histogram, and returns a function that adds a series with some labels. That returns the function
+ * which counts a duration in milliseconds. The library's own histogram would hash the labels each time.
  */
-function addDurations(registry: Registry, name: string, help: string): (ms: number) => void {
-  const buckets = [...bucketSeconds, Infinity].map((bound) => ({ bound, count: 0 }));
-  let [sum, count] = [0, 0];
-  const series = (suffix: string, value: number, labels = {}) => {
-    return { metricName: `${name}_${suffix}`, value, labels };
-  };
+export function addDurations(
+  registry: Registry,
+  name: string,
+  help: string,
+  boundsInSeconds: readonly number[],
+): (labels: object) => (ms: number) => void {
+  const readers: (() => readonly object[])[] = [];
   const get = async () => {
-    const values = buckets.map(({ bound, count }) =>
-      series('bucket', count, { le: bound === Infinity ? '+Inf' : bound }),
-    );
-    values.push(series('sum', sum), series('count', count));
+    const values = readers.flatMap((read) => read());
     return { name, help, type: 'histogram', aggregator: 'sum', values };
   };
   // A registry reads only these two members.
   registry.registerMetric({ name, get } as unknown as Metric);
-  return (ms) => {
-    const seconds = ms / 1000;
-    sum += seconds;
-    count += 1;
-    for (const bucket of buckets) if (seconds <= bucket.bound) bucket.count += 1;
+  return (labels) => {
+    const buckets = [...boundsInSeconds, Infinity].map((bound) => ({ bound, count: 0 }));
+    let [sum, count] = [0, 0];
+    const sample = (suffix: string, value: number, more = {}) => {
+      return { metricName: `${name}_${suffix}`, value, labels: { ...labels, ...more } };
+    };
+    readers.push(() => [
+      ...buckets.map(({ bound, count }) =>
+        sample('bucket', count, { le: bound === Infinity ? '+Inf' : bound }),
+      ),
+      sample('sum', sum),
+      sample('count', count),
+    ]);
+    return (ms) => {
+      const seconds = ms / 1000;
+      sum += seconds;
+      count += 1;
+      for (const bucket of buckets) if (seconds <= bucket.bound) bucket.count += 1;
+    };
   };
 }
 
