@@ -519,8 +519,22 @@ export class Node {
     for (const input of own?.left ?? []) this.#enqueue(input);
     for (const each of skipped) this.#survive(this.#describe(each));
     this.#counters.ticks += ticks.length;
+    this.#sendAndLog(ticks);
+    if (this.#isEnded()) return evaluated;
+    for (const armed of this.#evaluator.newlyArmed()) this.#timers.arm(armed);
+    if (fault !== null) {
+      this.#handleFault(fault);
+      return evaluated;
+    }
+    if (log?.isIdle === false) this.#flushBegan ??= this.#options.clock.now();
+    log?.commit();
+    return evaluated;
+  }
+
+  #sendAndLog(ticks: readonly TickOutcome[]): void {
+    const log = this.#options.log;
     // The marks of peers are written before the messages behind them have any lasting effect.
-    if (ticks.some(hasEffect) && !this.#writeMarks(false)) return evaluated;
+    if (ticks.some(hasEffect) && !this.#writeMarks(false)) return;
     for (const { outbox, changes } of ticks) {
       // The other processes of a member outlive this one for a while. They must never act on a
       // tick whose flush may still be lost (docs/explanations/arguments.md#real-crashes).
@@ -530,16 +544,8 @@ export class Node {
         this.#dispatcher.send(outbox);
       } else if (outbox.length > 0) this.#held.push({ tick: needed, outbox });
       if (changes !== null && !this.#sharesMember) log?.append(changes);
-      if (this.#isEnded()) return evaluated;
+      if (this.#isEnded()) return;
     }
-    for (const armed of this.#evaluator.newlyArmed()) this.#timers.arm(armed);
-    if (fault !== null) {
-      this.#handleFault(fault);
-      return evaluated;
-    }
-    if (log?.isIdle === false) this.#flushBegan ??= this.#options.clock.now();
-    log?.commit();
-    return evaluated;
   }
 
   #describe(fault: RuntimeFault): string {
