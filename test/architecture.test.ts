@@ -62,6 +62,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/base/within-time.ts',
     'src/frontends/lift/class/real.ts',
   ],
+  'node:inspector': ['src/service/runtime/shrink-heap.ts'],
   'node:tls': ['src/service/wire/sockets.ts', 'src/tools/cli/'],
   '@peculiar/x509': ['src/service/runtime/authority.ts'],
   'node:net': ['src/service/wire/sockets.ts'],

@@ -78,7 +78,9 @@ export function linkRole(
     rejection: limits.onFault === 'reject' ? rejectionCode(role, layout) : null,
     gate: limits.onFault === 'look-ahead' ? gateCode(program, role, layout) : null,
     kernel: linkKernel(program, source, options.functions, merging),
-    text: source.text,
+    get text() {
+      return source.text;
+    },
     persists: persists.map(({ slot, index }) => ({ slot, index })),
     watched: source.watched,
     latched: latchedCode(program, role, layout, options, sourceOf),

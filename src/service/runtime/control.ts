@@ -27,6 +27,11 @@ export interface StartNode {
 /** One metric with its series, as `Registry.getMetricsAsJSON` returns it. */
 export type MetricObject = MetricObjectWithValues<MetricValue<string>>;
 
+/** A message for a whole host (`shrink-heap.ts`). */
+export interface Shrink {
+  readonly kind: 'shrink';
+}
+
 export type ToNode = StartNode | NodeCommand;
 
 /** A message to a node that has been started. */
@@ -89,7 +94,7 @@ export interface Sidecar<To = unknown> {
 }
 
 /** A message for one node or sidecar of a host. The supervisor chooses the number at its start. */
-export interface ToHost<Message = ToNode | StartSidecar> {
+export interface ToHost<Message = ToNode | StartSidecar | Shrink> {
   readonly node: number;
   readonly message: Message;
 }

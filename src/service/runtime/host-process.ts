@@ -24,14 +24,12 @@ import { type Logger, newLogger } from './logger.ts';
 import { cpuUs } from './metrics.ts';
 import { NodeThread } from './node-thread.ts';
 import { type NodeFailure, type ServedNode, serveNode, v8Flags } from './serve-node.ts';
+import { shrinkHeap } from './shrink-heap.ts';
 import { Throttle } from './throttle.ts';
 
 /** The path of this module. */
 export const HOST_ENTRY: string = fileURLToPath(import.meta.url);
 
-/** See `holdYoungGeneration`. This is CPU time, because a starved host starts slowly. */
-const holdUs = 5_000_000;
-let heldUntilUs = Number.POSITIVE_INFINITY;
 let isReporting = false;
 
 /** By the number that the supervisor has given them. */
@@ -145,7 +143,10 @@ class HostedNode {
 
 function handleControlMessage({ node, message }: ToHost, socket?: unknown): void {
   const sidecar = sidecars.get(node);
-  if (message.kind === 'sidecar')
+  if (message.kind === 'shrink') {
+    shrinkHeap();
+    for (const thread of threads.values()) thread.handle(message);
+  } else if (message.kind === 'sidecar')
     sidecars.set(node, loadSidecar(node, message, socket as SocketHandle));
   else if (sidecar !== undefined)
     void (message.kind === 'stop'
@@ -179,28 +180,12 @@ async function runInThread(node: number, message: StartNode): Promise<void> {
   await sendToSupervisor({ node, message: null });
 }
 
-/**
- * Keeps the young generation from growing for a while. Nearly all that a starting node allocates
- * survives, so it would reach its largest size without any load.
- */
-function holdYoungGeneration({ message }: ToHost): void {
-  if (message.kind !== 'start') return;
-  setFlagsFromString('--semi-space-growth-factor=1');
-  heldUntilUs = cpuUs() + holdUs;
-}
-
-function releaseYoungGeneration(): void {
-  setFlagsFromString('--semi-space-growth-factor=2');
-  heldUntilUs = Number.POSITIVE_INFINITY;
-}
-
 /** One timer serves all nodes, because waking up is most of what an idle host costs. */
 function startReports({ message }: ToHost): void {
   if (isReporting || message.kind !== 'start') return;
   isReporting = true;
   setInterval(() => {
     const usage = readUsage();
-    if (usage.cpuUs > heldUntilUs) releaseYoungGeneration();
     for (const node of nodes.values()) node.report(usage);
   }, message.statusMs).unref();
 }
@@ -232,7 +217,6 @@ function serve(supervisor: NodeJS.Process | MessagePort): void {
 if (parentPort !== null && workerData instanceof Int32Array) serve(parentPort);
 else if (process.argv[2] === CHILD_FLAG && process.send !== undefined) {
   setFlagsFromString(v8Flags);
-  process.on('message', holdYoungGeneration);
   serve(process);
   process.on('disconnect', () => process.exit(0));
   process.on('SIGTERM', stopAndExit);

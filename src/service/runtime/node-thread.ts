@@ -8,7 +8,7 @@ import { expressionsOf } from '../../language/ir/pattern.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
 import { calledFunctions, isEmbedded } from '../../language/ir/schema.ts';
 import { systemClock } from '../wire/sockets.ts';
-import type { FromHost, NodeCommand, StartNode, ToHost } from './control.ts';
+import type { FromHost, NodeCommand, Shrink, StartNode, ToHost } from './control.ts';
 import { unlockFolder } from './folder-lock.ts';
 import { type Logger, newLogger } from './logger.ts';
 import { cpuUs } from './metrics.ts';
@@ -50,7 +50,7 @@ export class NodeThread {
     this.#look(0, 0);
   }
 
-  handle(message: StartNode | NodeCommand): void {
+  handle(message: StartNode | NodeCommand | Shrink): void {
     this.#worker.postMessage({ node: this.#id, message } satisfies ToHost);
   }
 

@@ -7,7 +7,6 @@ import type { Registry } from 'prom-client';
 import { at, defined } from '../../base/assert.ts';
 import { Prng } from '../../base/prng.ts';
 import { err, map, ok, type Result } from '../../base/result.ts';
-import type { RoleSource } from '../../engine/exec/codegen/link-kernel.ts';
 import type { ClausePlaces } from '../../engine/exec/fault.ts';
 import { linkRole } from '../../engine/exec/link.ts';
 import { memberCount, wireTopology } from '../../engine/exec/topology.ts';
@@ -27,6 +26,7 @@ import { addExpiry, nodeMetrics } from './metrics.ts';
 import type { Batching } from './node/dispatcher.ts';
 import { lacksDurableWitness } from './node/membership.ts';
 import { NodeRunner, orSystemError, type RunnerFailure } from './node/runner.ts';
+import { type PackedSource, unpackSource } from './packed-source.ts';
 import { type CallWatch, guardedFunctions } from './runaway-calls.ts';
 import { reportFault } from './status.ts';
 import { type ProgramRecord, writeRecord } from './volume.ts';
@@ -49,7 +49,7 @@ export interface NodeSettings {
   readonly name: string;
   readonly places: ClausePlaces;
   /** The result of `roleSources` for the node's role and `limits`. */
-  readonly sources: readonly RoleSource[];
+  readonly sources: readonly PackedSource[];
   /** Path of the module that implements the external functions, or null if there is none. */
   readonly functionsFile: string | null;
   /** The number of clients that a clause finds when it lists an external role without a size. */
@@ -156,7 +156,9 @@ async function start(
     functions: { ...guardedFunctions(program, disk, onFault, environment.watch), ...functions },
     members: (each: string) => memberCount(program, each, settings.clients),
   };
-  const code = linkRole(program, role, linking, (_, variant) => at(settings.sources, variant));
+  const code = linkRole(program, role, linking, (_, variant) =>
+    unpackSource(at(settings.sources, variant)),
+  );
   const { registry, timings, server } = nodeMetrics(name, () => runner.status());
   if (credentials !== null) addExpiry(registry, credentials);
   const opened = NodeRunner.open({

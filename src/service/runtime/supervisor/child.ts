@@ -61,6 +61,13 @@ export const collectorFlags: readonly string[] = [
   '--no-memory-reducer',
 ];
 
+/** By default glibc keeps the memory that a start has freed: in an arena per thread, and in large blocks. */
+const allocatorSettings = {
+  MALLOC_ARENA_MAX: '1',
+  MALLOC_MMAP_THRESHOLD_: `${1 << 20}`,
+  MALLOC_TRIM_THRESHOLD_: `${2 << 20}`,
+};
+
 interface HostProcess {
   readonly child: ChildProcess;
   readonly nodes: Map<number, ChildEvents<never>>;
@@ -88,6 +95,13 @@ export class Host {
     });
   }
 
+  /** Makes the process return the memory that its start has used. Its nodes pause meanwhile. */
+  shrinkHeap(): void {
+    const child = this.#current?.child;
+    const sent: ToHost = { node: 0, message: { kind: 'shrink' } };
+    if (child?.connected) child.send(sent, () => undefined);
+  }
+
   #fork(): HostProcess {
     const { entry, execArgv, logFile } = this.#options;
     // With this variable, Node.js parses all root certificates at start-up. Nodes use none.
@@ -96,8 +110,7 @@ export class Host {
       fork(entry ?? HOST_ENTRY, [CHILD_FLAG], {
         stdio: ['ignore', log, log, 'ipc'],
         serialization: 'advanced',
-        // glibc would keep the garbage of the compiler's threads in an arena for each.
-        env: { MALLOC_ARENA_MAX: '1', ...env },
+        env: { ...allocatorSettings, ...env },
         execArgv: [...collectorFlags, ...(execArgv ?? process.execArgv)],
       }),
     );

@@ -5,12 +5,12 @@
 
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { RoleSource } from '../../../engine/exec/codegen/link-kernel.ts';
 import type { ExecLimits } from '../../../engine/exec/node-code.ts';
 import type { Program } from '../../../language/ir/program.ts';
+import { type PackedSource, packSource } from '../packed-source.ts';
 
 /** The generated code, by role. */
-export type RoleSources = ReadonlyMap<string, readonly RoleSource[]>;
+export type RoleSources = ReadonlyMap<string, readonly PackedSource[]>;
 
 const GENERATOR_FLAG = '--compart-code-generator';
 
@@ -29,7 +29,9 @@ if (process.argv[2] === GENERATOR_FLAG) {
   process.on('message', async ([program, limits]: Parameters<typeof generateApart>) => {
     const { roleSources } = await import('../../../engine/exec/compile.ts');
     const roles = program.roles.filter(({ external }) => !external);
-    const sources = new Map(roles.map((role) => [role.name, roleSources(program, role, limits)]));
+    const sources = new Map(
+      roles.map((role) => [role.name, roleSources(program, role, limits).map(packSource)]),
+    );
     process.send?.(sources, () => process.connected && process.disconnect());
   });
 }

@@ -12,6 +12,7 @@ import { roleNamed } from '../../../../language/ir/schema.ts';
 import { decodeRecord } from '../../../../service/manage/platform.ts';
 import { programOf } from '../../../../service/manage/release.ts';
 import { newLogger } from '../../../../service/runtime/logger.ts';
+import { packSource } from '../../../../service/runtime/packed-source.ts';
 import {
   type NodeFailure,
   type NodeSettings,
@@ -140,7 +141,7 @@ async function readNode(
   const settings: NodeSettings = {
     ...runtime.value,
     program,
-    sources: roleSources(program, role, runtime.value.limits.exec),
+    sources: roleSources(program, role, runtime.value.limits.exec).map(packSource),
     texts: programRecord(lineage.value),
     places: lineage.value.places,
     revokedFile: flags.revoked,

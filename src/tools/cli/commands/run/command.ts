@@ -7,6 +7,7 @@ import { counted } from '../../../../base/counted.ts';
 import { ok } from '../../../../base/result.ts';
 import type { Program } from '../../../../language/ir/program.ts';
 import type { HistoryVerdict } from '../../../../service/measure/load-protocol.ts';
+import { shrinkHeap } from '../../../../service/runtime/shrink-heap.ts';
 import { HostPool } from '../../../../service/runtime/supervisor/colocation.ts';
 import type {
   DeploymentEvent,
@@ -121,6 +122,8 @@ async function deploy(terminal: Terminal, deployed: Deployed): Promise<ExitStatu
       await supervisor.stop();
       return reportFailure(terminal, http.error, flags.json);
     }
+    for (const host of supervisor.sharedHosts) host.shrinkHeap();
+    shrinkHeap();
     const lines = [...startedLines(supervisor, folder), ...(http?.value.lines ?? [])];
     // With `--json`, stdout is reserved for the final document.
     const stream = flags.json ? terminal.err : terminal.out;
