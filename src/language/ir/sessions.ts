@@ -15,6 +15,7 @@ export const sessionChannelNames: Readonly<Record<keyof SessionChannels, string>
   open: `${sessionPrefix}open`,
   opened: `${sessionPrefix}opened`,
   error: `${sessionPrefix}error`,
+  ack: `${sessionPrefix}ack`,
 };
 
 /** The time after which a `once` request is sent again if the workload has no `retry`. */
@@ -30,6 +31,8 @@ export interface SessionChannels {
   readonly opened: Channel;
   /** `(id, reason)`: rejects the request `id` as `"expired"`, `"fault"` or `"key-reused"`. */
   readonly error: Channel;
+  /** `(c, id)`: `c` has its replies up to the request `id`. A program written by hand may lack it. */
+  readonly ack: Channel | undefined;
 }
 
 /** Returns the session channels of the role that receives a request, or null if it has none. */
@@ -41,7 +44,8 @@ export function sessionOf(program: Program, request: Channel): SessionChannels |
     const suffix = open.name.slice(sessionChannelNames.open.length);
     const opened = channelNamed(program, sessionChannelNames.opened + suffix);
     const error = channelNamed(program, sessionChannelNames.error + suffix);
-    if (opened !== undefined && error !== undefined) return { open, opened, error };
+    const ack = channelNamed(program, sessionChannelNames.ack + suffix);
+    if (opened !== undefined && error !== undefined) return { open, opened, error, ack };
   }
   return null;
 }

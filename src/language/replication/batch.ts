@@ -42,8 +42,8 @@ const sharedWithReplica = [
 export interface BatchOptions extends CommandLogOptions {
   readonly template: Module;
   readonly design: ServiceDesign;
-  /** The channel that tells every group how many request ids are handed out, if there is one. */
-  readonly horizon: string | null;
+  /** The inputs that go to every group. */
+  readonly broadcasts: readonly string[];
   /** The relation through which the role reads each input, and the relations of its state. */
   readonly commands: readonly string[];
   readonly state: readonly string[];
@@ -133,8 +133,9 @@ function routesOf(
  * request ids, and all groups hear how many there are.
  */
 function addCommands(expansion: Expansion, parts: ServiceParts, options: BatchOptions): void {
-  const { layout, inputs, horizon } = options;
+  const { layout, inputs, broadcasts } = options;
   const { batcher, groups, routes, name } = parts;
+  let groupList: string | undefined;
   for (const [index, channel] of inputs.entries()) {
     const args = variables(namesOf(channel.columns));
     const toGroup = (group: Expression, ...body: Clause['body']): void => {
@@ -143,8 +144,9 @@ function addCommands(expansion: Expansion, parts: ServiceParts, options: BatchOp
       expansion.addClauses(batcher, [clause], channel.name);
     };
     const route = routes.get(channel.name) ?? [];
-    if (groups !== null && channel.name === horizon) {
-      toGroup(variable('g'), holds(addGroupList(expansion, batcher, groups), [variable('g')]));
+    if (groups !== null && broadcasts.includes(channel.name)) {
+      groupList ??= addGroupList(expansion, batcher, groups);
+      toGroup(variable('g'), holds(groupList, [variable('g')]));
     } else if (groups === null || route.length === 0) toGroup(int(0));
     else toGroup(groupOf(expansion.program, channel, tupleOf(route), groups));
   }

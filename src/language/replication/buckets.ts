@@ -76,7 +76,9 @@ export class Buckets {
     this.#expansion = expansion;
     this.#role = written.name;
     this.#options = options;
-    this.#inputs = inboundChannels(expansion.program, written.name);
+    this.#inputs = inboundChannels(expansion.program, written.name).filter(
+      ({ name }) => !sessions?.broadcasts.includes(name),
+    );
     const ownClauses = expansion.role(written.name).clauses;
     this.#handover = this.#instantiate('handover', {
       existing: { server: written.name, operator: OPERATOR, bucket: this.#addBucketList() },

@@ -61,8 +61,8 @@ export interface Sessions {
   readonly table: string;
   /** The stored replies, whose first column is the session. A request may have several. */
   readonly stored: readonly string[];
-  /** The channel on which the groups of a partitioned role hear of the request ids, or null. */
-  readonly horizon: string | null;
+  /** The channels whose messages have no key, and go to every group. */
+  readonly broadcasts: readonly string[];
   readonly replies: readonly Row[];
   readonly name: Instance;
 }
@@ -149,7 +149,8 @@ export function addSessions(
   const stored = [...replies.values()].map((reply) => instance(copyName('stored', reply)));
   const [silent, table] = [instance('silent'), instance('session')];
   const names = { silent, table, stored, name: instance };
-  return { ...names, horizon: isPartitioned ? horizon : null, replies: [...replies.values()] };
+  const broadcasts = [instance(sessionChannelNames.ack), ...(isPartitioned ? [horizon] : [])];
+  return { ...names, broadcasts, replies: [...replies.values()] };
 }
 
 /** The digest of a request must stay the same when a new version adds a channel. */

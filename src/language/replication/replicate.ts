@@ -83,13 +83,13 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     return { channel, relation };
   });
 
-  const horizon = sessions?.horizon ?? null;
+  const broadcasts = sessions?.broadcasts ?? [];
   const ordering = { log, layout, inputs, isQualified };
   const names = { commands: commands.map(({ relation }) => relation), state: namesOf(state) };
   const group =
     batching === null
       ? addDirectLog(expansion, role, ordering)
-      : addBatchedLog(expansion, role, { ...ordering, ...batching, ...names, horizon, hint });
+      : addBatchedLog(expansion, role, { ...ordering, ...batching, ...names, broadcasts, hint });
   const rows = [...state, ...group.state];
   const unreplicated = expansion.role(role);
   keepInMemory(expansion, role, new Set(namesOf(rows)), restore);

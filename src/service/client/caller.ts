@@ -14,12 +14,14 @@ import type { Clock } from '../wire/stream.ts';
 import { type Connections, NodeConnections, type NodeConnectionsOptions } from './connection.ts';
 import type { Endpoint, Prepared } from './endpoint.ts';
 import { ClientError, type ClientErrorCode } from './errors.ts';
+import { Receipts } from './receipts.ts';
 import { RequestIds } from './request-ids.ts';
 import { Router, type RouterOptions } from './router.ts';
 import type { ServiceNode, Session } from './service.ts';
 
-export interface CompiledSession extends Omit<Session, 'open'> {
+export interface CompiledSession extends Omit<Session, 'open' | 'ack'> {
   readonly open: Endpoint;
+  readonly ack: Endpoint | undefined;
 }
 
 export interface CallerOptions {
@@ -113,6 +115,7 @@ export class Caller {
   readonly #connections: Connections;
   /** By the position of the session. */
   readonly #requestIds = new Map<number, RequestIds>();
+  readonly #receipts = new Map<number, Receipts>();
   /** The calls that have a client id, by that id. */
   readonly #open = new Map<number, Call>();
   readonly #waiting = new Set<Call>();
@@ -200,6 +203,7 @@ export class Caller {
 
   close(): void {
     this.#cancelSweep?.();
+    for (const receipts of this.#receipts.values()) receipts.close();
     this.#connections.close();
     for (const { attempts, reject } of [...this.#open.values(), ...this.#waiting]) {
       reject(
@@ -235,6 +239,23 @@ export class Caller {
         return isSent;
       },
     });
+  }
+
+  #receiptsOf(session: number): Receipts {
+    const known = this.#receipts.get(session);
+    if (known !== undefined) return known;
+    const send = (client: number, id: number): boolean => {
+      const { ack } = at(this.#options.sessions, session);
+      if (ack === undefined) return true;
+      const members = ack.channel.receivers.length;
+      return ack.channel.receivers.some((_, skipped) => {
+        const node = ack.nodeOf((ack.preferred.member + skipped) % members, 0);
+        return this.#connections.sendTo(node, ack.codec, [client, id]);
+      });
+    };
+    const receipts = new Receipts({ clock: this.#clock, send, retries: () => this.retries });
+    this.#receipts.set(session, receipts);
+    return receipts;
   }
 
   #begin(call: Call): void {
@@ -345,6 +366,11 @@ export class Caller {
         )
       : null;
     if (call !== undefined && result !== null) {
+      const { session } = call.request.endpoint.channel;
+      // Another process may repeat an idempotency key, so that reply must stay.
+      if (session !== undefined && call.id !== null && call.request.keyId === null) {
+        this.#receiptsOf(session).note(client, call.id, fact);
+      }
       this.#noteReply(call);
       this.#succeed(call, result);
       return;

@@ -289,7 +289,8 @@ export class Client<Typed extends Operations = Operations> {
       this.#endpoints.set(publicName(channel), endpointOf(channel));
     }
     for (const [index, session] of (service.sessions ?? []).entries()) {
-      this.#sessions[index] = { ...session, open: endpointOf(session.open) };
+      const { open, ack } = session;
+      this.#sessions[index] = { ...session, open: endpointOf(open), ack: ack && endpointOf(ack) };
     }
   }
 

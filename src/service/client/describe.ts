@@ -63,7 +63,7 @@ export function describeService(
     const candidates = completing.map((reply) => channelOf(reply, reply.to));
     return requestOf(topology, channel, channelOf(channel, channel.from), candidates);
   };
-  const ofSessions = sessions.flatMap(({ open, opened, error }) => [open, opened, error]);
+  const ofSessions = sessions.flatMap(({ open, opened, error, ack }) => [open, opened, error, ack]);
   const isOwn = (channel: Channel): boolean => !ofSessions.includes(channel);
   const retryMs = program.workload?.retryMs ?? sessionRetryMs;
   const requests = inputs.filter(isOwn).map((channel): RequestChannel => {
@@ -77,8 +77,9 @@ export function describeService(
       bucketColumns.includes(channel.columns[0]?.name ?? '');
     return { ...request, retryMs, session, ...(isGroupedByClient && { isGroupedByClient }) };
   });
-  const describeSession = ({ open, opened, error }: SessionChannels): Session => ({
+  const describeSession = ({ open, opened, error, ack }: SessionChannels): Session => ({
     open: { ...describe(open, [opened]), retryMs },
+    ...(ack && { ack: describe(ack, []) }),
     opened: opened.name,
     error: error.name,
   });

@@ -46,7 +46,8 @@ export class GroupLink {
   constructor(network: Network, contact: Contact, range: ClientRange, events: LinkEvents) {
     const { service, roles, facing } = contact.interface;
     const names = facing[range.role] ?? [];
-    const requests = [...service.requests, ...(service.sessions ?? []).map(({ open }) => open)];
+    const ofSessions = service.sessions?.flatMap(({ open, ack }) => (ack ? [open, ack] : [open]));
+    const requests = [...service.requests, ...(ofSessions ?? [])];
     for (const each of requests.filter(({ role }) => role === range.role)) {
       const nodes = each.receivers.map((parts) => names.indexOf(at(parts, 0)));
       this.channels.set(each.name, { codec: codecOf(service, each), nodes, toAny: each.toAny });

@@ -10,6 +10,7 @@ import { compilePartitionKey } from '../../engine/exec/topology.ts';
 import type { Fact } from '../../engine/exec/value.ts';
 import { bucketCount, isOperator } from '../../language/ir/buckets.ts';
 import { int } from '../../language/ir/expression.ts';
+import { sessionChannelNames } from '../../language/ir/sessions.ts';
 import type { ClientRange } from '../wire/identity.ts';
 import type { Contact, GroupInterface, Listing } from './catalog.ts';
 import type { ClientCodec, Connections } from './connection.ts';
@@ -77,6 +78,7 @@ export class Router implements Connections {
 
   /** A call with the same `fact` as the client's previous one is a retry, and goes to the next member. */
   sendTo(_: number, codec: Sent['codec'], fact: Fact, only: number | null = null): boolean {
+    if (codec.name.startsWith(sessionChannelNames.ack)) return this.#sendToAll(codec.name, fact);
     const client = fact[this.#routes.get(codec.name)?.client ?? -1] as number | undefined;
     const earlier = client === undefined ? undefined : this.#sent.get(client);
     if (earlier?.fact === fact) return this.#send(earlier);
@@ -95,6 +97,15 @@ export class Router implements Connections {
     this.#cancelPoll?.();
     this.#options.directory.close();
     for (const { connections } of this.#links.values()) connections.close();
+  }
+
+  /** Returns false if no group has got the message. */
+  #sendToAll(name: string, fact: Fact): boolean {
+    const members = Array.from(this.#links.values(), (link) => {
+      const channel = link.channels.get(name);
+      return channel === undefined ? -1 : link.send(channel, link.preferred, fact);
+    });
+    return members.some((member) => member !== -1);
   }
 
   #send(sent: Sent): boolean {
@@ -240,7 +251,11 @@ export function asOneNode(service: Service): Service {
     receivers: request.receivers.map(() => [name]),
     key: [],
   });
-  const sessions = service.sessions?.map((each) => ({ ...each, open: routed(each.open) }));
+  const sessions = service.sessions?.map((each) => ({
+    ...each,
+    open: routed(each.open),
+    ...(each.ack && { ack: routed(each.ack) }),
+  }));
   return {
     ...service,
     nodes: [{ name, role: name, member: 0 }],

@@ -77,6 +77,8 @@ export function publicName({ name, method }: RequestChannel): string {
 /** The channels with which a client gets request ids, and learns that a request was rejected. */
 export interface Session {
   readonly open: RequestChannel;
+  /** Lets the service drop stored replies. It must reach every group. */
+  readonly ack?: RequestChannel;
   /** The names of two of the service's replies. */
   readonly opened: string;
   readonly error: string;

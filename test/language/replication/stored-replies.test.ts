@@ -22,12 +22,16 @@ channel now(id: int): n -> client
 channel rung(id: int, x: int): n -> client
 `;
 
-test('an older reply neither answers a retry nor keeps a late reply from being stored', () => {
+function started(): (channel: string, ...fact: readonly number[]) => readonly string[] {
   const evaluator = new CompiledEvaluator(codeOf(programOf(text), 'n'), 0, null);
-  const send = (channel: string, ...fact: readonly number[]): readonly string[] => {
+  return (channel, ...fact) => {
     const { ticks } = evaluator.evaluate([{ kind: 'message', channel, fact }]);
     return ticks.flatMap(({ outbox }) => outbox.map((each) => `${each.channel} ${each.fact}`));
   };
+}
+
+test('an older reply neither answers a retry nor keeps a late reply from being stored', () => {
+  const send = started();
   send('wait', 0, 1);
   expect(send('ring', 10)).toEqual(['rung 1,10']);
   expect(send('ping', 0, 2)).toEqual(['now 2']);
@@ -39,4 +43,22 @@ test('an older reply neither answers a retry nor keeps a late reply from being s
   send('ring', 30);
   send('ring', 31);
   expect(send('wait', 0, 3)).toEqual(['rung 3,30']);
+});
+
+test('`session_ack` drops the replies up to its request, which is still not executed again', () => {
+  const send = started();
+  send('wait', 0, 1);
+  send('ring', 10);
+  send('ping', 1, 1);
+  send('session_ack', 0, 0);
+  expect(send('wait', 0, 1)).toEqual(['rung 1,10']);
+  send('session_ack', 0, 1);
+  expect(send('wait', 0, 1)).toEqual([]);
+  expect(send('ping', 1, 1)).toEqual(['now 1']);
+
+  send('ping', 0, 2);
+  send('session_ack', 0, 1);
+  expect(send('ping', 0, 2)).toEqual(['now 2']);
+  send('session_ack', 0, 2);
+  expect(send('ping', 0, 2)).toEqual([]);
 });

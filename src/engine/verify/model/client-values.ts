@@ -9,6 +9,7 @@ import { evaluateInteger, parameterValues } from '../../../language/ir/constant.
 import { type Expression, subexpressions } from '../../../language/ir/expression.ts';
 import type { Channel, Program } from '../../../language/ir/program.ts';
 import { baseRole, roleNamed } from '../../../language/ir/schema.ts';
+import { sessionOf } from '../../../language/ir/sessions.ts';
 import type { Lattice, Type } from '../../../language/ir/type.ts';
 import { memberCount } from '../../exec/topology.ts';
 import { equalValues, type Fact, makeMap, makeSet, type Value } from '../../exec/value.ts';
@@ -16,7 +17,9 @@ import { equalValues, type Fact, makeMap, makeSet, type Value } from '../../exec
 /** Returns the channels from an external role to a role with processes. */
 export function clientChannels(program: Program): readonly Channel[] {
   const isExternal = (role: string): boolean => roleNamed(program, role)?.external === true;
-  return program.channels.filter(({ from, to }) => isExternal(from) && !isExternal(to));
+  const inputs = program.channels.filter(({ from, to }) => isExternal(from) && !isExternal(to));
+  // A client may acknowledge only what it has received, so that is no command.
+  return inputs.filter((channel) => sessionOf(program, channel)?.ack !== channel);
 }
 
 /** Chooses the scalars and collection sizes from which a value of any type is built. */

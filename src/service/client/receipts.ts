@@ -1,0 +1,92 @@
+/**
+ * Tells a service which stored replies it may drop (docs/reference/clients.md#sessions).
+ *
+ * A reply replaces the previous one of its client id, so a busy id needs no receipt. A receipt costs
+ * a log entry, and is sent only for a large reply that no other has followed. It has no answer. It is
+ * repeated only if calls were retried meanwhile, which shows that the service has lost requests.
+ */
+import { sum } from '../../base/collections.ts';
+import type { Fact } from '../../engine/exec/value.ts';
+import type { Clock } from '../wire/stream.ts';
+
+/** A smaller reply takes no more room than its session does. */
+const replyBytesMin = 256;
+/** The time from a reply to its receipt, and between two copies of that. */
+const delayMs = 2000;
+const copiesMax = 3;
+/** Receipts leave in small bursts, because a node sheds the requests beyond its quota. */
+const burstMax = 16;
+const burstMs = 100;
+
+export interface ReceiptsOptions {
+  readonly clock: Clock;
+  /** Sends `session_ack`. Returns false if the service cannot be reached. */
+  readonly send: (client: number, id: number) => boolean;
+  /** Returns the number of times that a call was sent again. */
+  readonly retries: () => number;
+}
+
+interface Receipt {
+  readonly id: number;
+  readonly dueAt: number;
+  readonly copies: number;
+  /** The number of retries when the last copy was sent, or null before the first. */
+  readonly retries: number | null;
+}
+
+export class Receipts {
+  readonly #options: ReceiptsOptions;
+  /** By client id, in the order in which they are due. */
+  readonly #queue = new Map<number, Receipt>();
+  #cancelTimer: (() => void) | null = null;
+
+  constructor(options: ReceiptsOptions) {
+    this.#options = options;
+  }
+
+  /** Notes that a client id has got the reply to its request `id`. */
+  note(client: number, id: number, reply: Fact): void {
+    if (bytesOf(reply) < replyBytesMin) return;
+    const { clock } = this.#options;
+    this.#queue.delete(client);
+    this.#queue.set(client, { id, dueAt: clock.now() + delayMs, copies: 0, retries: null });
+    this.#cancelTimer ??= clock.after(delayMs, () => this.#sendBurst());
+  }
+
+  /** Sends the outstanding receipts at once. */
+  close(): void {
+    this.#cancelTimer?.();
+    for (const [client, { id, copies }] of this.#queue) {
+      if (copies === 0) this.#options.send(client, id);
+    }
+  }
+
+  #sendBurst(): void {
+    const { clock, send } = this.#options;
+    const now = clock.now();
+    const retries = this.#options.retries();
+    let room = burstMax;
+    for (const [client, receipt] of this.#queue) {
+      if (receipt.dueAt > now || room === 0) break;
+      const isNeeded = receipt.retries !== retries;
+      if (isNeeded && !send(client, receipt.id)) break;
+      this.#queue.delete(client);
+      if (!isNeeded) continue;
+      room -= 1;
+      const copies = receipt.copies + 1;
+      if (copies < copiesMax)
+        this.#queue.set(client, { id: receipt.id, dueAt: now + delayMs, copies, retries });
+    }
+    const [first] = this.#queue.values();
+    this.#cancelTimer =
+      first === undefined
+        ? null
+        : clock.after(Math.max(burstMs, first.dueAt - now), () => this.#sendBurst());
+  }
+}
+
+/** Estimates the size of a value. */
+function bytesOf(value: unknown): number {
+  if (typeof value === 'string') return value.length;
+  return typeof value === 'object' ? sum(Object.values(value as object).map(bytesOf)) : 8;
+}
