@@ -63,9 +63,10 @@ test('a replica that is far behind requests at most 1,000 slots and one snapshot
   const report = { kind: 'timer', timer: 'report' } as const;
   replica.evaluate([]);
   replica.evaluate([message('out', loggedPut(program, 1), 5_000_000)]);
-  for (const _ of [1, 2]) {
+  // The second report finds no progress, and repeats only the first request.
+  for (const length of [1000, 1]) {
     const slots = sent('lacks', report).map(([, slot]) => Number(slot));
-    expect(slots.toSorted((a, b) => a - b)).toEqual(Array.from({ length: 1000 }, (__, at) => at));
+    expect(slots.toSorted((a, b) => a - b)).toEqual(Array.from({ length }, (__, at) => at));
     // Each requested slot gets its own `gone` reply.
     expect(slots.flatMap(() => sent('want', message('gone', 4_999_000)))).toEqual([]);
   }

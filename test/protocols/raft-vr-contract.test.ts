@@ -15,6 +15,7 @@ import {
 } from '../support/log-mutants.ts';
 import { shippedSource } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
+import { watch } from '../support/watch.ts';
 
 const agreement = /^invariant (agreement|skipAgreement) /;
 const retention = /^invariant retention /;
@@ -32,7 +33,6 @@ const raft: readonly Mutant[] = [
     [`patience, ${upToDate}`, `patience, ${anyLog}`],
     [upToDate, anyLog],
   ],
-  ['commits without a majority', agreement, ['copies(i, k), k > f', 'copies(i, k), k > 0']],
   [
     'discards what one replica has applied',
     retention,
@@ -58,11 +58,7 @@ const vr: readonly Mutant[] = [
     retention,
     ['appliers(n, size), size > f', 'appliers(n, size), size > 0'],
   ],
-  [
-    'never repeats a state transfer',
-    liveness,
-    ['getState@s(me, v, n) :~ lacks(v, s, n), beat()', ''],
-  ],
+  ['never repeats a state transfer', liveness, ['beats > 0 && 16 % beats == 0', 'false']],
 ];
 
 describe.each([
@@ -82,3 +78,19 @@ describe.each([
     });
   }
 });
+
+// Random runs seldom cut a leader off for a whole election while it has commands.
+test(
+  'a Raft leader that commits without a majority breaks agreement once it is cut off',
+  soak,
+  () => {
+    const violatedBy = (...changes: readonly Change[]): readonly string[] => {
+      const program = withLawsOnly(contractProgramOf(mutated(shippedSource('raft'), changes)));
+      const cut = { members: ['server:0'], others: ['server:1', 'server:2'], atUs: 300_000 };
+      const partitions = [{ ...cut, blocks: 'both', lastsUs: 1_500_000 } as const];
+      return watch(program, { commands: 40, partitions }).violated;
+    };
+    expect(violatedBy()).toEqual([]);
+    expect(violatedBy(['copies(i, k), k > f', 'copies(i, k), k > 0'])).toContain('skipAgreement');
+  },
+);

@@ -34,6 +34,7 @@ const sharedWithReplica = [
   'execute',
   'skips',
   'serving',
+  'stalled',
   'atBatch',
   'marked',
   'passes',

@@ -11,6 +11,7 @@ import type { Prng } from '../../base/prng.ts';
 import type { Fact, Value } from '../../engine/exec/value.ts';
 import type { ClientRange } from '../wire/identity.ts';
 import type { Clock } from '../wire/stream.ts';
+import { backoffMs, failoverMs } from './backoff.ts';
 import { type Connections, NodeConnections, type NodeConnectionsOptions } from './connection.ts';
 import type { Endpoint, Prepared } from './endpoint.ts';
 import { ClientError, type ClientErrorCode } from './errors.ts';
@@ -92,11 +93,10 @@ const silenceMs = 4000;
 const bytesPerRetry = 256 << 10;
 
 /**
- * A long poll waits one more retry interval for each `longPollMs` of its age, up to `slownessMax`. At
- * that age it also yields its client id to a call that has none, which may be the one to end its wait.
+ * At this age, a long poll yields its client id to a call that has none, which may be the one to end
+ * its wait.
  */
 const longPollMs = 1000;
-const slownessMax = 8;
 
 const refusalCodes: Readonly<Record<string, ClientErrorCode>> = {
   forbidden: 'forbidden',
@@ -316,17 +316,15 @@ export class Caller {
       call.member = member;
       call.node = node;
       const bySize = Math.floor((call.attempts * call.request.bytes) / bytesPerRetry);
-      const slowness = 1 + bySize + Math.min(this.#backoffOf(call), slownessMax);
-      call.dueAt = this.#clock.now() + (retryMs ?? Number.POSITIVE_INFINITY) * slowness;
+      const now = this.#clock.now();
+      // A late reply to a long poll is no sign of a failover, so it backs off from the start.
+      const waitedMs = now - call.began + (call.request.isLongPoll ? 2 * failoverMs : 0);
+      call.dueAt = now + backoffMs((retryMs ?? Number.POSITIVE_INFINITY) * (1 + bySize), waitedMs);
       if (until.length === 0) this.#succeed(call, undefined);
       else this.#silentSince ??= this.#clock.now();
       return;
     }
     if (call.attempts === 0) this.#failIfRefused(call);
-  }
-
-  #backoffOf({ request, began }: Call): number {
-    return request.isLongPoll ? Math.floor((this.#clock.now() - began) / longPollMs) : 0;
   }
 
   #failIfRefused(call: Call): void {
@@ -466,7 +464,8 @@ export class Caller {
     }
     let isLate = false;
     for (const call of [...this.#open.values()]) {
-      const yields = this.#waiting.size > 0 && this.#backoffOf(call) > 0;
+      const yields =
+        this.#waiting.size > 0 && call.request.isLongPoll && now - call.began >= longPollMs;
       if (yields || call.request.isAbandoned?.()) {
         const message = 'the call has stopped waiting, to free its client id; it may take effect';
         this.#fail(call, new ClientError('interrupted', message));

@@ -4,6 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import { canonicalJson } from '../../base/digest.ts';
 import type { Fact } from '../../engine/exec/value.ts';
 import { READER } from '../../language/ir/buckets.ts';
+import { backoffMs } from './backoff.ts';
 import type { Contact, FileName, Group, GroupInterface, Listing, Move } from './catalog.ts';
 import { ClientError } from './errors.ts';
 import { GroupClient, type Network, pause } from './group-link.ts';
@@ -11,6 +12,9 @@ import { GroupClient, type Network, pause } from './group-link.ts';
 /** The time for one group to answer, and for all attempts together. */
 const attemptMs = 2000;
 const patienceMs = 10_000;
+/** The pause between two attempts. */
+const pauseMs = 50;
+const pauseMaxMs = 250;
 
 type Found = readonly [
   revision: number,
@@ -97,9 +101,9 @@ export class Directory {
   /** Asks every group that may hold the directory. At most one of them executes a request at a time. */
   async ask(role: string, channel: string, columns: Fact): Promise<Fact> {
     const { clock } = this.network;
-    const deadline = clock.now() + patienceMs;
+    const began = clock.now();
     let reasons = 'the client is closed';
-    while (!this.#isClosed && clock.now() < deadline) {
+    while (!this.#isClosed && clock.now() - began < patienceMs) {
       const clients = this.#contacts.map((contact) => this.#clientOf(contact, role));
       try {
         return await Promise.any(
@@ -108,7 +112,7 @@ export class Directory {
       } catch (thrown) {
         reasons = (thrown as AggregateError).errors.map(({ message }) => message).join('; ');
       }
-      await pause(clock, 50);
+      await pause(clock, Math.min(backoffMs(pauseMs, clock.now() - began), pauseMaxMs));
       this.#use([...this.#contacts, ...this.#readContacts()]);
     }
     throw new ClientError('unavailable', `cannot reach the directory: ${reasons}`);

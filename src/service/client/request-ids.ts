@@ -3,6 +3,7 @@
  * clock or stored state (docs/reference/clients.md#sessions).
  */
 import type { Fact } from '../../engine/exec/value.ts';
+import { backoffMs } from './backoff.ts';
 
 export interface RequestIdsOptions {
   /** The number of members that accept `session_open`. */
@@ -35,6 +36,7 @@ interface Block {
 /** A `session_open` that awaits its reply. `member` gets the next attempt, at the time `dueAt`. */
 interface Opening {
   readonly nonce: number;
+  began: number;
   member: number;
   dueAt: number;
 }
@@ -82,10 +84,13 @@ export class RequestIds {
 
   #open(now: number): void {
     const { members, retryMs, firstMember, drawNonce, send } = this.#options;
-    this.#opening ??= { nonce: drawNonce(), member: firstMember() % members, dueAt: 0 };
+    this.#opening ??= { nonce: drawNonce(), began: now, member: firstMember() % members, dueAt: 0 };
     const opening = this.#opening;
+    // Nobody has asked for an id meanwhile, so the silence says nothing about the load.
+    if (opening.dueAt > 0 && now - opening.dueAt > retryMs) opening.began = now;
+    const waitMs = backoffMs(retryMs, now - opening.began);
     for (let tried = 0; tried < members && now >= opening.dueAt; tried++) {
-      if (send(opening.member, opening.nonce)) opening.dueAt = now + retryMs;
+      if (send(opening.member, opening.nonce)) opening.dueAt = now + waitMs;
       opening.member = (opening.member + 1) % members;
     }
   }

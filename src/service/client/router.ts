@@ -12,6 +12,7 @@ import { bucketCount, isOperator } from '../../language/ir/buckets.ts';
 import { int } from '../../language/ir/expression.ts';
 import { sessionChannelNames } from '../../language/ir/sessions.ts';
 import type { ClientRange } from '../wire/identity.ts';
+import { backoffMs } from './backoff.ts';
 import type { Contact, GroupInterface, Listing } from './catalog.ts';
 import type { ClientCodec, Connections } from './connection.ts';
 import { addressKey, type Directory } from './directory.ts';
@@ -22,6 +23,7 @@ import { declarationsOf, type RequestChannel, type Service } from './service.ts'
 /** How often the directory is read: normally, and while a request has no group. */
 export const pollMs = 1000;
 const urgentPollMs = 20;
+const urgentPollMaxMs = 250;
 
 export interface RouterOptions extends Omit<LinkEvents, 'onRedirect'> {
   readonly directory: Directory;
@@ -57,6 +59,8 @@ export class Router implements Connections {
   #problem: string | null = 'the directory has not answered yet';
   /** Null while the directory is being read. */
   #cancelPoll: (() => void) | null = null;
+  /** The time since which requests have lacked a group, or null. */
+  #urgentSince: number | null = null;
   #isClosed = false;
 
   constructor(options: RouterOptions) {
@@ -142,7 +146,10 @@ export class Router implements Connections {
       if (!(thrown instanceof ClientError)) throw thrown;
     }
     const isUrgent = this.#redirected.size > 0 || this.#newest === null;
-    if (!this.#isClosed) this.#pollIn(isUrgent ? urgentPollMs : pollMs);
+    const now = directory.network.clock.now();
+    this.#urgentSince = isUrgent ? (this.#urgentSince ?? now) : null;
+    const urgentMs = backoffMs(urgentPollMs, now - (this.#urgentSince ?? now));
+    if (!this.#isClosed) this.#pollIn(isUrgent ? Math.min(urgentMs, urgentPollMaxMs) : pollMs);
   }
 
   #pollIn(ms: number): void {

@@ -6,6 +6,7 @@
 import { at } from '../../base/assert.ts';
 import { counted } from '../../base/counted.ts';
 import { bucketCount, OPERATOR } from '../../language/ir/buckets.ts';
+import { backoffMs } from '../client/backoff.ts';
 import {
   type Catalog,
   type Group,
@@ -53,15 +54,20 @@ export class Controller {
   async run(first: Target): Promise<void> {
     const admin = this.#admin;
     let isOpen = false;
+    // A move that fails has loaded both groups for nothing, so its attempts back off.
+    let failingSince: number | null = null;
     while (!admin.isClosed) {
       try {
         if (!isOpen) await this.#open(first);
         isOpen = true;
-        if (await this.#step()) continue;
+        const hasMore = await this.#step();
+        failingSince = null;
+        if (hasMore) continue;
       } catch (thrown) {
+        failingSince ??= admin.now();
         if (!admin.isClosed) await this.#handleFailure(thrown as Error);
       }
-      await admin.pause(idleMs);
+      await admin.pause(backoffMs(idleMs, admin.now() - (failingSince ?? admin.now())));
     }
   }
 

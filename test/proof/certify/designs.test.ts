@@ -85,8 +85,8 @@ const mutants: Readonly<Record<string, readonly [from: string, to: string]>> = {
   ],
   'a full batch is dropped': ['grown(q, b, n), n >= batchSize', 'grown(q, b, n), n > batchSize'],
   'a batch is repeated for another group': [
-    'late(q), probing(q, n, b)',
-    'late(q), probing(_, n, b)',
+    'late(q, k), probing(q, n, b)',
+    'late(q, k), probing(_, n, b)',
   ],
   'the entry doubles a batch': ['commands: b,', 'commands: concat(b, b),'],
 };

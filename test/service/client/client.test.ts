@@ -43,6 +43,15 @@ test('a patient call retries slowly, yields its client id, and ends if it is aba
   expect(calls[1]?.outcome).toBe('interrupted');
 });
 
+test('a call retries at its interval during a failover, and then backs off', async () => {
+  const { pass, call, sent } = scriptedClient(retrying);
+  call('put', { v: 'a' }, { timeoutMs: 4000 });
+  await pass(2700);
+  expect(sent()).toHaveLength(6);
+  await pass(1300);
+  expect(sent()).toHaveLength(1);
+});
+
 test('a late reply sends the same request to the next member, which is then remembered', async () => {
   const { nodes, pass, call, sent } = scriptedClient(retrying);
   nodes.onRequest = ({ node, fact }) =>

@@ -108,6 +108,14 @@ test('`session_open` goes to the next member when it is late or a connection bre
   expect(nonce()).toBe(first);
 });
 
+test('`session_open` backs off', async () => {
+  const { call, pass, sent } = setUp();
+  call('put', { v: 'a' });
+  await pass(3900);
+  // It is sent every 0.5 s until 2.5 s, and then after 3.3 s.
+  expect(sent()).toHaveLength(7);
+});
+
 test('the next block is fetched before this one runs out', async () => {
   const { put, grant, sent } = setUp();
   await put();
