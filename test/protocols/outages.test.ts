@@ -77,7 +77,9 @@ const subjects: readonly Subject[] = [
 
 describe.each(subjects)(`$log (seed ${seed})`, soak, (subject) => {
   const { log, challenge, withoutCheckQuorum, withoutPreVote } = subject;
-  const program = storeOn(log);
+  // The others keep the log for half a second of silence.
+  const brief = { awayReports: 5 };
+  const program = storeOn(log, brief);
   const isChallenged = ({ held }: Watched): boolean =>
     held.has(`store:1.${challenge}`) || held.has(`store:2.${challenge}`);
 
@@ -111,7 +113,7 @@ describe.each(subjects)(`$log (seed ${seed})`, soak, (subject) => {
 
   test('no state grows at a follower that has a gap and cannot ask for it', () => {
     const gap = cut(follower, 'receiving', { forMs: 200 });
-    const run = runWith(storeOn(log, { window: 10 }), [gap, cut(follower, 'sending')]);
+    const run = runWith(storeOn(log, { ...brief, window: 10 }), [gap, cut(follower, 'sending')]);
     expect(run.stop).toBe('done');
     expect(largeRelations(run)).toEqual([]);
   });

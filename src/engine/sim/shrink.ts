@@ -13,6 +13,7 @@ const smallValues: Readonly<Record<string, readonly [number, number]>> = {
   replica_batchedTurnSlots: [2, 4],
   replica_batchedCheckpointSlots: [8, 16],
   replica_gapMax: [16, 8],
+  replica_lagMax: [0, 4],
   batched_batchSize: [128, 64],
   batched_batchGapMax: [16, 8],
 };

@@ -35,6 +35,7 @@ const sharedWithReplica = [
   'skips',
   'serving',
   'stalled',
+  'behind',
   'atBatch',
   'marked',
   'passes',

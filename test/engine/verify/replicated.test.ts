@@ -38,7 +38,7 @@ const mutants = {
   },
   'a slot is reported as applied before it is on disk': {
     template: 'replica',
-    from: 'applied(s) :- stable savedAt(s)',
+    from: 'applied(s) :- releasable(s), stable savedAt(_)',
     to: 'applied(s) :- next(s)',
     claim: 'appliedOnDisk is violated',
   },

@@ -48,10 +48,12 @@ test('a batcher repeats a late batch through an election, and then rarely', () =
 
 const [oneBatch] = processOf(batched, 'batcher', 'submit').receive('put', 0, 1, 1, 'v');
 
-test.each([
+const logs = [
   { log: 'plain', program: shipped('paxos'), value: [0, 0, 1, 1, 'v'] },
   { log: 'batched', program: batched, value: [0, 0, 0, 0, oneBatch?.[4] ?? '', 0] },
-])('the replica of a $log log asks for a gap again only after an answer', ({ program, value }) => {
+];
+
+test.each(logs)('the replica of a $log log asks for a gap again only after an answer', ({ program, value }) => {
   const replica = processOf(program, 'store', 'lacks');
   // Each request goes to both proposers.
   const report = (): number => replica.fire('report').length / 2;
@@ -64,6 +66,15 @@ test.each([
   expect([report(), report(), report()]).toEqual([1, 1, 1]);
   deliver(2);
   expect(report()).toBe(48);
+});
+
+test.each(logs)('the replica of an idle $log log learns its gap from another', (each) => {
+  const replica = processOf(each.program, 'store', 'lacks');
+  replica.fire('report');
+  replica.receive('progress', 1, 101, 101);
+  expect(replica.fire('report')).toHaveLength(2);
+  replica.receive('out', each.value, 0);
+  expect(replica.fire('report')).toHaveLength(2 * 100);
 });
 
 test('a replica repeats a bounded number of expiries, and each of them ever more rarely', () => {
