@@ -22,7 +22,7 @@ import { typeOf } from '../ir/typing.ts';
 import { separateAggregates } from './aggregates.ts';
 import type { Binding, Expansion, Instance, Module } from './expansion.ts';
 import type { Sessions } from './once.ts';
-import type { Replica } from './replicate.ts';
+import type { BucketIndex, Replica } from './replicate.ts';
 import { copyName, keyIn, namesOf, type Row, tupleOf } from './rows.ts';
 import { relationOf, rowOf } from './state.ts';
 import { gateInputs } from './trial.ts';
@@ -100,6 +100,14 @@ export class Buckets {
   /** The channels whose messages promise that a change will last. */
   get acknowledgements(): readonly string[] {
     return [this.#handover('reached'), this.#transfer('pageTaken')];
+  }
+
+  /** What a replica needs to find the facts of some buckets. A role without keys has only one. */
+  get index(): BucketIndex | null {
+    if (this.#options.keys === null) return null;
+    const rows = this.#tables.map(({ row }) => row).filter(({ bucket }) => bucket !== undefined);
+    const scanned = rows.map((row) => copyName('scanned', row));
+    return { rows, ports: shared(this.#transfer, 'scans', 'scanning', ...scanned) };
   }
 
   inspect(replica: Replica): MovableRole {
@@ -290,6 +298,7 @@ export class Buckets {
     }
     return this.#instantiate('transfer', {
       existing: { server: this.#role, operator: OPERATOR, ...existing },
+      constants: { isIndexed: int(this.#options.keys === null ? 0 : 1) },
       rows: { Row: this.#tables.map(({ row }) => row), Fact: own },
     });
   }

@@ -150,6 +150,7 @@ export function expand(
       isQualified: replicated.length > 1,
       sessions,
       rejects,
+      index: movable?.index ?? null,
     });
     if (movable !== undefined) expansion.movable.push(movable.inspect(replica));
   }

@@ -47,6 +47,13 @@ export interface ReplicaOptions {
   readonly sessions: Sessions | null;
   /** The relation that hides a command from the role (limits.ts), or null if it needs none. */
   readonly rejects: string | null;
+  readonly index: BucketIndex | null;
+}
+
+/** The rows that are saved by bucket, and the relations through which a move reads them. */
+export interface BucketIndex {
+  readonly rows: readonly Row[];
+  readonly ports: Readonly<Record<string, string>>;
 }
 
 export interface Replica {
@@ -56,7 +63,7 @@ export interface Replica {
 
 /** Replicates a role that has no timers or delays, and whose durable relations are its state. */
 export function addReplica(expansion: Expansion, role: string, options: ReplicaOptions): Replica {
-  const { log, template, batching, isQualified, sessions, rejects } = options;
+  const { log, template, batching, isQualified, sessions, rejects, index } = options;
   // The host can tell which command has faulted only if each one starts in a tick with input.
   const host = defined(roleNamed(log.program, log.host), 'a log has a host');
   const deliversEvents = batching !== null || eventRelations(log.program, host).has('deliver');
@@ -90,7 +97,10 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     batching === null
       ? addDirectLog(expansion, role, ordering)
       : addBatchedLog(expansion, role, { ...ordering, ...batching, ...names, broadcasts, hint });
-  const rows = [...state, ...group.state];
+  const rows = [...state, ...group.state].map((row) => ({
+    ...row,
+    bucket: index?.rows.find(({ name }) => name === row.name)?.bucket ?? int(-1),
+  }));
   const unreplicated = expansion.role(role);
   keepInMemory(expansion, role, new Set(namesOf(rows)), restore);
   const replica = expansion.instantiate(template, {
@@ -98,6 +108,7 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
       replica: role,
       restore,
       ...group.hostPorts,
+      ...index?.ports,
       ...(sessions !== null && { silent: sessions.silent }),
       ...(rejects !== null && { rejects }),
       ...Object.fromEntries(rows.map((row) => [copyName('live', row), row.name])),
@@ -125,8 +136,8 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
   }
 
   const command = variable('x');
-  for (const [index, { channel, relation }] of commands.entries()) {
-    const { test, columns } = layout.unpack(index, command);
+  for (const [tag, { channel, relation }] of commands.entries()) {
+    const { test, columns } = layout.unpack(tag, command);
     const executes = holds(replica('execute'), [command, WILDCARD]);
     expansion.addClauses(role, [now(relation, columns, [executes, test])], channel.name);
   }

@@ -23,8 +23,8 @@ import { Refusal, type Release, roleAt, type Target } from './release.ts';
 import { conversionOf } from './upgrade.ts';
 
 const idleMs = 400;
-/** A move has about this many rows. Larger ones pause for longer, and smaller ones scan more often. */
-const moveRows = 20_000;
+/** A move has about this many rows. Larger ones pause for longer, and each one copies the sessions. */
+const moveRows = 10_000;
 const moveBucketsMax = 32;
 /** After a large move, the groups get this multiple of its time to drop the rows and to catch up. */
 const restFactor = 2;
@@ -189,7 +189,7 @@ export class Controller {
 
   /** Estimates how many buckets hold `moveRows` rows. The first move is small, to find that out. */
   #bucketsPerMove(): number {
-    if (this.#density === null) return 2;
+    if (this.#density === null) return 1;
     return Math.min(Math.floor(moveRows / this.#density), moveBucketsMax);
   }
 

@@ -31,7 +31,7 @@ export interface Inspection {
   readonly samples: readonly (readonly [position: number, bucket: number, key: string])[];
 }
 
-/** An order can take as long as a scan of the state, or as an election. */
+/** An order can take as long as a scan of its buckets, or as an election. */
 const orderMs = 20_000;
 const readMs = 8000;
 const inspectionMs = 1500;

@@ -53,20 +53,23 @@ const logs = [
   { log: 'batched', program: batched, value: [0, 0, 0, 0, oneBatch?.[4] ?? '', 0] },
 ];
 
-test.each(logs)('the replica of a $log log asks for a gap again only after an answer', ({ program, value }) => {
-  const replica = processOf(program, 'store', 'lacks');
-  // Each request goes to both proposers.
-  const report = (): number => replica.fire('report').length / 2;
-  const deliver = (slot: number) => replica.receive('out', value, slot);
-  deliver(0);
-  deliver(51);
-  expect(report()).toBe(50);
-  deliver(1);
-  expect(report()).toBe(0);
-  expect([report(), report(), report()]).toEqual([1, 1, 1]);
-  deliver(2);
-  expect(report()).toBe(48);
-});
+test.each(logs)(
+  'the replica of a $log log asks for a gap again only after an answer',
+  ({ program, value }) => {
+    const replica = processOf(program, 'store', 'lacks');
+    // Each request goes to both proposers.
+    const report = (): number => replica.fire('report').length / 2;
+    const deliver = (slot: number) => replica.receive('out', value, slot);
+    deliver(0);
+    deliver(51);
+    expect(report()).toBe(50);
+    deliver(1);
+    expect(report()).toBe(0);
+    expect([report(), report(), report()]).toEqual([1, 1, 1]);
+    deliver(2);
+    expect(report()).toBe(48);
+  },
+);
 
 test.each(logs)('the replica of an idle $log log learns its gap from another', (each) => {
   const replica = processOf(each.program, 'store', 'lacks');
