@@ -48,9 +48,13 @@ export function compiled(
     const document = {
       design,
       program: { parameters: {} },
-      plan: { predicted: { throughput: 0 } },
+      cost: {},
+      plan: { roles: [], predicted: { throughput: 0 } },
     };
-    return managed({ texts: { running: checked, original: checked }, document } as Deployable);
+    return managed({
+      texts: { running: checked, original: checked },
+      document,
+    } as unknown as Deployable);
   };
   const key = JSON.stringify([text, replication, design]);
   const target = targets.get(key) ?? compile();
