@@ -151,6 +151,7 @@ const entries = [
   'src/tools/explorer/page/main.tsx',
   'src/frontends/class/guest/api.ts',
   'src/frontends/class/guest/host.ts',
+  'src/service/gateway/hosted.ts',
 ];
 
 const sources = ['src', 'rules', 'cost-models']

@@ -18,7 +18,7 @@ import { ClientError, type ClientErrorCode } from './errors.ts';
 import { Receipts } from './receipts.ts';
 import { RequestIds } from './request-ids.ts';
 import { Router, type RouterOptions } from './router.ts';
-import type { ServiceNode, Session } from './service.ts';
+import { isSpread, type ServiceNode, type Session } from './service.ts';
 
 export interface CompiledSession extends Omit<Session, 'open' | 'ack'> {
   readonly open: Endpoint;
@@ -269,7 +269,7 @@ export class Caller {
     const { endpoint, fact, member, isProbe, keyId } = call.request;
     const { channel, preferred } = endpoint;
     call.member =
-      member ?? (channel.toAny ? this.#prng.below(channel.receivers.length) : preferred.member);
+      member ?? (isSpread(channel) ? this.#prng.below(channel.receivers.length) : preferred.member);
     call.firstMember = call.member;
     if (keyId !== null) call.id = keyId;
     else if (isProbe || channel.session === undefined) call.id = this.#options.nextId();

@@ -16,6 +16,7 @@ import { ClientError, type ClientErrorCode } from './errors.ts';
 import { requestOfCall, resultOfReply } from './method-calls.ts';
 import { asOneNode } from './router.ts';
 import {
+  firstMemberOf,
   type Operations,
   publicName,
   type RequestChannel,
@@ -102,6 +103,7 @@ export class Client<Typed extends Operations = Operations> {
   readonly #wallMs: () => number;
   readonly #timeoutMs: number;
   readonly #callerName: string;
+  readonly #ranges: readonly ClientRange[];
   readonly #endpoints = new Map<string, Endpoint>();
   readonly #callers = new Map<string, Caller>();
   readonly #watchers = new Set<() => void>();
@@ -117,6 +119,7 @@ export class Client<Typed extends Operations = Operations> {
     this.#wallMs = environment.wallMs;
     this.#timeoutMs = settings.timeoutMs ?? defaults.timeoutMs;
     this.#callerName = settings.caller ?? 'anonymous';
+    this.#ranges = ranges;
     this.#compile(functions);
     const addresses = service.nodes.map(({ name }) => addressOf(name));
     const connections = {
@@ -280,7 +283,8 @@ export class Client<Typed extends Operations = Operations> {
     const endpointOf = (channel: RequestChannel): Endpoint => {
       // Channels to the same nodes learn from each other's failovers.
       const receivers = channel.receivers.join();
-      const preferred = preferences.get(receivers) ?? { member: 0 };
+      const firstId = this.#ranges.find(({ role }) => role === channel.role)?.first ?? 0;
+      const preferred = preferences.get(receivers) ?? { member: firstMemberOf(channel, firstId) };
       preferences.set(receivers, preferred);
       return new Endpoint(service, channel, { functions, preferred });
     };

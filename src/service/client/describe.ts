@@ -11,7 +11,7 @@ import {
 } from '../../language/ir/expression.ts';
 import { expressionsOf } from '../../language/ir/pattern.ts';
 import type { Channel, HistoryOperation, Program } from '../../language/ir/program.ts';
-import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
+import { baseRole, channelNamed, roleNamed } from '../../language/ir/schema.ts';
 import { type SessionChannels, sessionOf, sessionRetryMs } from '../../language/ir/sessions.ts';
 import { type Column, latticeType, type SourceTypes, type Type } from '../../language/ir/type.ts';
 import { elementOf } from '../../language/ir/typing.ts';
@@ -225,12 +225,20 @@ function requestOf(
   const caller = channel.columns.findIndex(
     ({ name, type }) => name === 'caller' && type.kind === 'string',
   );
+  const toAny = commands.some((command) => command.toAny === true);
+  // Only a batcher takes requests that were written for one member of another role.
+  const { written } = program;
+  const toBatchers =
+    toAny &&
+    written !== undefined &&
+    roleNamed(written, baseRole(program, channel.to)) === undefined;
   return {
     ...described,
     ...(caller !== -1 && { caller: [caller] }),
     receivers: Array.from({ length: members(channel.to) }, (_, member) => nodesOf(member)),
     key: channel.route,
-    toAny: commands.some(({ toAny }) => toAny === true),
+    toAny,
+    ...(toBatchers && { toBatchers }),
     client,
     id,
     retryMs: mayRetry && until.length > 0 ? (program.workload?.retryMs ?? null) : null,

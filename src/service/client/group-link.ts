@@ -10,6 +10,7 @@ import { type Contact, groupName } from './catalog.ts';
 import { type ClientCodec, NodeConnections, type NodeConnectionsOptions } from './connection.ts';
 import { codecOf } from './endpoint.ts';
 import { ClientError } from './errors.ts';
+import { firstMemberOf, isSpread } from './service.ts';
 
 /** The effects that connections need. */
 export interface Network extends Pick<NodeConnectionsOptions, 'onNodeTime'> {
@@ -32,7 +33,7 @@ export interface LinkChannel {
   readonly codec: ClientCodec;
   /** The node of each member that receives it. */
   readonly nodes: readonly number[];
-  readonly toAny: boolean;
+  readonly isSpread: boolean;
 }
 
 export class GroupLink {
@@ -50,7 +51,12 @@ export class GroupLink {
     const requests = [...service.requests, ...(ofSessions ?? [])];
     for (const each of requests.filter(({ role }) => role === range.role)) {
       const nodes = each.receivers.map((parts) => names.indexOf(at(parts, 0)));
-      this.channels.set(each.name, { codec: codecOf(service, each), nodes, toAny: each.toAny });
+      this.channels.set(each.name, {
+        codec: codecOf(service, each),
+        nodes,
+        isSpread: isSpread(each),
+      });
+      this.preferred ||= firstMemberOf(each, range.first);
     }
     const redirects = new Set(roles.flatMap((role) => role.redirects));
     const addresses = names.map((name) => contact.peers[name]?.address ?? null);

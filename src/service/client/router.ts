@@ -127,7 +127,7 @@ export class Router implements Connections {
       return link.connections.sendTo(channel.nodes[sent.only] ?? -1, channel.codec, fact);
     }
     // Without a client id, no retry would be recognized and go elsewhere.
-    const isSpread = channel.toAny || route?.client === -1;
+    const isSpread = channel.isSpread || route?.client === -1;
     const first = isSpread
       ? this.#options.directory.network.prng.below(channel.nodes.length)
       : link.preferred;

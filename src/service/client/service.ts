@@ -51,6 +51,8 @@ export interface RequestChannel extends ServiceChannel {
   readonly key: readonly Expression[];
   /** True if requests should be spread over the members. Otherwise they start at member 0. */
   readonly toAny: boolean;
+  /** Present if the members are batchers. A process then keeps to one, so that its batches are large. */
+  readonly toBatchers?: true;
   /** The place of the sender's client id, if there is one. */
   readonly client: Path | null;
   /** The place of the request id, if there is one. */
@@ -169,4 +171,17 @@ export function declarationsOf({ name, declarations }: Service): Program {
   const empty = { parameters: [], functions: [], lattices: [], roles: [], opaqueTypes: [] };
   const rest = { channels: [], invariants: [], lemmas: [], history: null, workload: null };
   return { name, ...empty, ...rest, ...declarations };
+}
+
+/** The client ids of one default gateway. Processes within such a block share a batcher. */
+const idsPerBatcher = 1024;
+
+/** Returns the member that a process tries first, given its first client id. */
+export function firstMemberOf({ toBatchers, receivers }: RequestChannel, firstId: number): number {
+  return toBatchers ? Math.floor(firstId / idsPerBatcher) % receivers.length : 0;
+}
+
+/** Checks whether each request goes to a random member. */
+export function isSpread({ toAny, toBatchers }: RequestChannel): boolean {
+  return toAny && !toBatchers;
 }
