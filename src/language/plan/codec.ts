@@ -46,14 +46,16 @@ const placedMachine = z.object({
   hosts: z.array(texts).exactOptional(),
 });
 
+const placement = z.array(placedMachine).exactOptional();
+
 const summary = z.object({
   machines: count,
-  placement: z.array(placedMachine).exactOptional(),
   roles: z.array(role.omit({ clauses: true })),
   predicted: prediction,
   traffic: z
     .array(z.object({ from: z.string(), to: z.string(), messages: z.record(z.string(), amount) }))
     .exactOptional(),
+  placement,
 });
 
 const replicaGroups = z.object({
@@ -66,7 +68,7 @@ const replicaGroups = z.object({
   reads: texts.exactOptional(),
 });
 
-const deployment = summary.extend({
+const deployment = summary.omit({ placement: true }).extend({
   processes: count.exactOptional(),
   roles: z.array(role),
   groups: z.array(replicaGroups).exactOptional(),
@@ -228,8 +230,8 @@ const schema: z.ZodType<PlanDocument> = z.object({
   ir: z.string(),
   cost,
   design: design.exactOptional(),
-  original: deployment,
-  plan: deployment.extend({ channels: z.array(channel) }),
+  original: deployment.extend({ placement }),
+  plan: deployment.extend({ channels: z.array(channel), placement }),
   runnerUp: runnerUp.exactOptional(),
   measured: z.array(measuredPlan).exactOptional(),
   frontier: z.array(frontierPoint),

@@ -95,10 +95,11 @@ export function* extractFitting(
 
 /** Adds the placements of the original and the plan, unless they have one. */
 export function withPlacements(document: UncheckedPlan, hardware: Hardware): UncheckedPlan {
-  const placed = <D extends DeploymentSummary>(deployment: D): D => ({
-    ...deployment,
-    placement: placementOf(deployment, hardware),
-  });
+  const placed = <D extends DeploymentSummary>(deployment: D) => {
+    // A file has the placement last.
+    const { placement: _, ...rest } = deployment;
+    return { ...rest, placement: placementOf(deployment, hardware) };
+  };
   return { ...document, original: placed(document.original), plan: placed(document.plan) };
 }
 
