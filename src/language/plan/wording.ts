@@ -23,9 +23,9 @@ export function sharingText({ plan }: PlanDocument): string | null {
   return `${nodeCount(plan.roles)} nodes share ${counted(plan.processes ?? 0, 'host')}`;
 }
 
-/** Returns the placement, unless it only gives each node a machine and so binds no scheduler. */
+/** Returns the placement if it binds a scheduler, which it does with `--cores` or `--zones`. */
 export function bindingPlacement({ plan, cost }: PlanDocument): PlanDocument['plan']['placement'] {
-  return cost.cores !== undefined || sharesHosts(plan) ? plan.placement : undefined;
+  return cost.cores === undefined ? undefined : plan.placement;
 }
 
 /** States the predicted value of the objective. For `machines`, that is the throughput. */

@@ -283,7 +283,8 @@ function groupTexts({ plan, logs = [] }: PlanDocument): readonly string[] {
 
 /** Joins the nodes of a host with `+`. */
 function placementTexts(document: PlanDocument): readonly string[] {
-  const placement = bindingPlacement(document) ?? [];
+  const { plan } = document;
+  const placement = (sharesHosts(plan) ? plan.placement : bindingPlacement(document)) ?? [];
   const textOf = (machine: PlacedMachine): string =>
     hostsOf([machine])
       .map((nodes) => nodes.join(' + '))
