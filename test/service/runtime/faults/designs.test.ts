@@ -1,4 +1,4 @@
-/** Plans with batches, groups and fused roles survive crashes on real processes of both engines. */
+/** Plans with batches, groups and shared hosts survive crashes on real processes of both engines. */
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { defaultRuntimeLimits } from '../../../../src/service/runtime/limits.ts';
 import { compiledPath } from '../../../support/compiled.ts';
