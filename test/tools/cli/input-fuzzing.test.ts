@@ -25,6 +25,9 @@ beforeAll(async () => {
 
 const words = /\s+|\w+|"[^"]*"|:[-+~]|[^\s\w]/g;
 const texts = shippedNames().map((name) => shippedSource(name).text.match(words) ?? []);
+// There are too many words to pass as arguments.
+const allWords = texts.flat();
+const anyWord = fc.mapToConstant({ num: allWords.length, build: (index) => allWords[index] ?? '' });
 const odd = ['0', '-1', '99999999999999999999', '""', '\0', '(', '!', '//', 'until', ':+', '_'];
 
 const damagedProgram = fc
@@ -34,7 +37,7 @@ const damagedProgram = fc
       fc.record({
         at: fc.double({ min: 0, max: 0.999, noNaN: true }),
         length: fc.nat({ max: 8 }),
-        word: fc.oneof(fc.constantFrom(...odd), fc.constantFrom(...texts.flat())),
+        word: fc.oneof(fc.constantFrom(...odd), anyWord),
       }),
       { minLength: 1, maxLength: 3 },
     ),
