@@ -36,10 +36,10 @@ async function operate(sandbox: Sandbox): Promise<void> {
   await clients.progress(30);
   expect(await clients.finish()).toMatchObject(intact);
 
+  // A restore holds requests. If that lasts seconds, the gateways are unready for 5 s after it.
   const read = () =>
-    sandbox.run(
-      `curl -fsS ${url}/v1/get -d '{"k": 1016}' --oauth2-bearer $(cat cluster/credentials/token)`,
-    );
+    sandbox.run(`kubectl -n store wait --for condition=Ready --timeout 60s pod/store-gateway-{0,1} >&2
+      curl -fsS ${url}/v1/get -d '{"k": 1016}' --oauth2-bearer $(cat cluster/credentials/token)`);
   const before = await read();
   expect(before).toContain('"found":true');
   expect(await follow(sandbox, 'managed-backup')).toContain('[ok] Restored');
