@@ -123,10 +123,15 @@ describe('with five acceptors, of which phase 2 needs two', () => {
   });
 
   test('histories stay linearizable across leader changes', () => {
+    // Random faults need not hit the leader, so the first proposer is also cut off for a while.
+    const others = ['proposer:1', ...[0, 1, 2, 3, 4].map((member) => `acceptor:${member}`)];
+    const members = ['proposer:0'];
+    const cut = { members, others, blocks: 'both', atUs: 500_000, lastsUs: 3_000_000 } as const;
     const changed = [0, 1, 2, 3].filter((seed) => {
       const faults = ['restart', 'partition', 'loss'] as const;
       const rates = { ...slow, betweenUs: 150_000 };
-      const run = terms(flexible, { seed, commands: 80, clients: 3, faults, rates });
+      const options = { seed, commands: 80, clients: 3, faults, rates, partitions: [cut] };
+      const run = terms(flexible, options);
       expect({ seed, stop: run.result.stop }).toEqual({ seed, stop: 'done' });
       expect(run.result.invariants.filter(({ verdict }) => verdict === 'violated')).toEqual([]);
       expect(checkSimulatedHistory(flexible, run.result, {})).toMatchObject({
