@@ -29,9 +29,8 @@ export interface ReceiptsOptions {
 interface Receipt {
   readonly id: number;
   readonly dueAt: number;
-  readonly copies: number;
-  /** The number of retries when the last copy was sent, or null before the first. */
-  readonly retries: number | null;
+  /** The copies so far, and the number of retries when the last one left. Null before the first. */
+  readonly sent: { readonly copies: number; readonly retries: number } | null;
 }
 
 export class Receipts {
@@ -49,15 +48,15 @@ export class Receipts {
     if (bytesOf(reply) < replyBytesMin) return;
     const { clock } = this.#options;
     this.#queue.delete(client);
-    this.#queue.set(client, { id, dueAt: clock.now() + delayMs, copies: 0, retries: null });
+    this.#queue.set(client, { id, dueAt: clock.now() + delayMs, sent: null });
     this.#cancelTimer ??= clock.after(delayMs, () => this.#sendBurst());
   }
 
-  /** Sends the outstanding receipts at once. */
+  /** Sends the outstanding receipts at once, because no later burst can. A node may shed some. */
   close(): void {
     this.#cancelTimer?.();
-    for (const [client, { id, copies }] of this.#queue) {
-      if (copies === 0) this.#options.send(client, id);
+    for (const [client, { id, sent }] of this.#queue) {
+      if (sent === null) this.#options.send(client, id);
     }
   }
 
@@ -66,16 +65,19 @@ export class Receipts {
     const now = clock.now();
     const retries = this.#options.retries();
     let room = burstMax;
-    for (const [client, receipt] of this.#queue) {
-      if (receipt.dueAt > now || room === 0) break;
-      const isNeeded = receipt.retries !== retries;
-      if (isNeeded && !send(client, receipt.id)) break;
-      this.#queue.delete(client);
-      if (!isNeeded) continue;
+    for (const [client, { id, dueAt, sent }] of this.#queue) {
+      if (dueAt > now || room === 0) break;
+      // No call was retried since the last copy, so that one has most likely arrived.
+      if (sent?.retries === retries) {
+        this.#queue.delete(client);
+        continue;
+      }
+      if (!send(client, id)) break;
       room -= 1;
-      const copies = receipt.copies + 1;
+      this.#queue.delete(client);
+      const copies = (sent?.copies ?? 0) + 1;
       if (copies < copiesMax)
-        this.#queue.set(client, { id: receipt.id, dueAt: now + delayMs, copies, retries });
+        this.#queue.set(client, { id, dueAt: now + delayMs, sent: { copies, retries } });
     }
     const [first] = this.#queue.values();
     this.#cancelTimer =

@@ -7,7 +7,7 @@ import { quoted } from '../client/shape.ts';
 /** In valid JSON, this matches each string, and each number with its three parts. */
 const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?/g;
 
-/** Only a text with a fraction, an exponent or a long number needs the closer look. */
+/** Only a text with a fraction, an exponent or a long number can hold a number that is rounded. */
 const mayRound = /\d[.eE]|\d{16}/;
 
 /**
