@@ -40,7 +40,7 @@ async function plainGroupsAndPlan(): Promise<Pair> {
     designOf(document.design ?? {}, 'store')?.keys ?? undefined,
     'the plan has groups',
   );
-  const plain = withDesign(texts.original, { store: { isBatched: false, keys } });
+  const plain = withDesign(texts.original, { store: { isBatched: false, hasGroups: true, keys } });
   if (plain.kind === 'err') throw new Error(plain.error);
   return [
     ['plain groups', withCountsOf(program, plain.value)],
@@ -51,7 +51,7 @@ async function plainGroupsAndPlan(): Promise<Pair> {
 /** The reference is the same durable store, with its sessions, in one process. */
 async function serverAndOneLog(): Promise<Pair> {
   const plan = await paxosPlan({
-    serviceRules: serviceRules.filter(({ keys }) => keys === undefined),
+    serviceRules: serviceRules.filter(({ name }) => name !== 'partition/groups'),
   });
   return [
     ['unreplicated server', specificationOf(plan)],

@@ -6,7 +6,10 @@ import { publishedModel } from '../cost-models/index.ts';
 import { renderDiagnostics } from '../src/base/diagnostic-text.ts';
 import type { Source } from '../src/base/source.ts';
 import { rules as allRules, type Optimized, type OptimizeOptions, optimize } from '../src/index.ts';
+import { printProgram } from '../src/language/ir/print/program.ts';
+import { isReplicated } from '../src/language/ir/schema.ts';
 import { linkImports } from '../src/language/syntax/link.ts';
+import { loadProgram } from '../src/language/syntax/load.ts';
 import { importsBeside } from '../src/tools/api/import-files.ts';
 
 /** A protocol and the settings to optimize it with. */
@@ -32,6 +35,14 @@ export function readSource(file: string): Source {
 /** Returns the linked text of the shipped protocol with this name. */
 export function shippedText(name: string): string {
   return readSource(fileURLToPath(new URL(`../protocols/${name}.ir`, import.meta.url))).text;
+}
+
+/** Returns the direct expansion of a shipped protocol as a flat program, whose plans have no buckets. */
+export function flatText({ name, set = {} }: Pick<Case, 'name' | 'set'>): string {
+  const source = { name: `${name}.ir`, text: shippedText(name) };
+  const loaded = loadProgram(source, { set });
+  if (loaded.kind === 'err') throw new Error(renderDiagnostics(loaded.error, source));
+  return isReplicated(loaded.value.written) ? printProgram(loaded.value.program) : source.text;
 }
 
 /**

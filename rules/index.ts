@@ -15,6 +15,7 @@ import { edgeTrigger } from './normalize/edge-trigger/rule.ts';
 import { fuseClauses } from './normalize/fuse-clauses/rule.ts';
 import { joinRigidLast } from './normalize/join-rigid-last/rule.ts';
 import { slowPath } from './normalize/slow-path/rule.ts';
+import { partitionBuckets } from './partition/buckets/rule.ts';
 import { partitionCoHashing } from './partition/co-hashing/rule.ts';
 import { partitionDependencies } from './partition/dependencies/rule.ts';
 import { partitionGroups } from './partition/groups/rule.ts';
@@ -52,7 +53,12 @@ export const rules: readonly Rule[] = [
 ];
 
 /** The rules that choose how replicated roles are expanded, before `rules` apply to the result. */
-export const serviceRules: readonly ServiceRule[] = [batchCommands, readMarkers, partitionGroups];
+export const serviceRules: readonly ServiceRule[] = [
+  batchCommands,
+  readMarkers,
+  partitionBuckets,
+  partitionGroups,
+];
 
 export const passes: readonly PassRule[] = rules.filter((rule) => rule.kind === 'program');
 

@@ -31,6 +31,7 @@ import {
 import type { Rule } from './optimizer/rewrite/rule.ts';
 import { searchLimits } from './optimizer/rewrite/saturate.ts';
 import { type Analysis, analyzeWithRules } from './tools/api/analyze.ts';
+import { withDirectory } from './tools/api/directory.ts';
 import { createExplainer } from './tools/api/explain.ts';
 import { missingFunctions } from './tools/api/external-functions.ts';
 import { importsBeside } from './tools/api/import-files.ts';
@@ -129,7 +130,9 @@ export async function optimize(
     ...options,
     source: linked.value,
   });
-  return mapErr(result, (diagnostics) => inLinkedText(diagnostics, linked.value));
+  return mapErr(map(result, withDirectory), (diagnostics) =>
+    inLinkedText(diagnostics, linked.value),
+  );
 }
 
 export interface AnalyzeOptions {

@@ -12,7 +12,7 @@ import { publishedModel } from '../../cost-models/index.ts';
 import type { PlanDocument } from '../../src/language/plan/document.ts';
 import { busiestRole } from '../cost-model/fit.ts';
 import { workOfRoles } from '../cost-model/plan-load.ts';
-import { type Case, optimizeText, readSource } from '../shipped.ts';
+import { type Case, flatText, optimizeText } from '../shipped.ts';
 
 type Parameters = Readonly<Record<string, number>>;
 
@@ -86,9 +86,8 @@ export async function compareWithExperts(
   each: ExpertsCase,
 ): Promise<ExpertsRow & { readonly document: PlanDocument }> {
   const file = `protocols/${each.name}.ir`;
-  const { text } = readSource(join(root, file));
   // The experts split the roles of one log, so groups would make the comparison unfair.
-  const { document } = await optimizeText({ ...each, keepsLog: true }, text);
+  const { document } = await optimizeText(each, flatText(each));
   const { plan, original } = document;
   const before = busiestRoleOf({ file, set: each.set }, []);
   const after = busiestRoleOf(each.experts, []);

@@ -38,7 +38,7 @@ const tables: Readonly<Record<string, Section['compute']>> = {
   peers: () => experimentTable('peers per system', ['System', 'Commands per CPU second']),
   references: () =>
     comparisonTable(
-      ['expansion', 'groups', 'unreplicated', 'class', 'buckets'],
+      ['expansion', 'groups', 'unreplicated', 'class'],
       ['Subject', 'Reference', 'Capacity', '95 % interval'],
     ),
   instances: () => experimentTable('instances', ['Keys', 'Seats per key', 'µs per call']),

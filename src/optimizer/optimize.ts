@@ -41,7 +41,7 @@ import type {
 } from '../language/plan/document.ts';
 import { placeOnMachines } from '../language/plan/machines.ts';
 import { survivalOf } from '../language/plan/survival.ts';
-import { type Checked, loadProgram } from '../language/syntax/load.ts';
+import { type Checked, type Designed, loadProgram } from '../language/syntax/load.ts';
 import { printChecked } from '../language/syntax/round-trip.ts';
 import { certifyLink, type Link, linksOf, withCertificate } from '../proof/certify/chain.ts';
 import type { StepCertificate } from '../proof/certify/proof.ts';
@@ -94,6 +94,7 @@ import {
 import { usedCuts } from './rewrite/used-cuts.ts';
 import {
   batchSizeOf,
+  isRedesigned,
   isWorthSearching,
   lineageOf,
   scalableRoles,
@@ -241,8 +242,10 @@ function hasTicks({ saturated = {} }: MeasuredLoad): boolean {
   return Object.keys(saturated).length > 0;
 }
 
-/** The variants of a program, the original first, and the e-graph that they come from. */
+/** The variants of a program, and the e-graph that they come from. */
 interface Variants {
+  /** The baseline. It is the first variant too, unless that has buckets. */
+  readonly original: Variant;
   readonly variants: readonly Variant[];
   readonly services: ServiceSpace;
   readonly declined: readonly RejectedRewrite[];
@@ -275,9 +278,10 @@ async function measuredVariants(
   });
   const terms = services.services.map((each) => at(each, 0));
   const original = { ...measured, checked, terms, design: {}, step: null };
-  const measure = async ({ program }: Checked): Promise<MeasuredLoad | string> => {
+  const measure = async ({ program, services }: Designed): Promise<MeasuredLoad | string> => {
     report(request, 'measure', `a design of ${program.name}`);
-    const options = { ...request, saturates: hasTicks(profile.value), hasBursts: saturates };
+    const hasBursts = saturates && services.length > 0;
+    const options = { ...request, saturates: hasTicks(profile.value), hasBursts };
     const found = await measureWorkload(program, options);
     // A profile without ticks would seem far cheaper than one with them.
     if (found.kind === 'ok' && hasTicks(found.value) === options.saturates) {
@@ -285,9 +289,14 @@ async function measuredVariants(
     }
     return signal?.aborted ? 'the search stopped first' : 'its workload cannot be profiled';
   };
-  const { variants, declined } = await variantsOf(original, services, { model, measure });
+  const { variants, declined } = await variantsOf(original, services, {
+    ...request,
+    measure,
+    solver,
+  });
   const cluster = { ...limit, spares: sparesOf(variants) };
   return ok({
+    original,
     variants,
     services,
     declined: [...services.declined, ...declined],
@@ -347,7 +356,7 @@ async function bestCheckedPlan(
     const [problem] = planProblems(base, after.value, best.document.cost.routeClients);
     invariant(problem === undefined, problem ?? '');
     const { declined, search: stopped } = best.document;
-    const original = at(input.variants, 0).checked;
+    const original = input.original.checked;
     const plan: UncheckedPlan = {
       ...best.document,
       ...requirementsOf(best, original, request),
@@ -459,6 +468,13 @@ function adviceFor(
   return advise({ ...best, ...options, checked, profile, solver, load, planOf });
 }
 
+/** If the checker has refused even the buckets, the original takes their place. */
+function allowedVariants({ original, variants }: Variants, exclusions: Exclusions) {
+  const isAllowed = (variant: Variant): boolean =>
+    lineageOf(variant).every(({ step }) => exclusions.allows(step.rule));
+  return [...(isAllowed(at(variants, 0)) ? [] : [original]), ...variants.filter(isAllowed)];
+}
+
 /** Returns a function that finds the best plan without the excluded steps. It reuses searches. */
 function candidateFinder(
   input: Variants,
@@ -466,7 +482,7 @@ function candidateFinder(
   solver: Solver,
 ): (exclusions: Exclusions) => Promise<Result<Candidate, readonly Diagnostic[]>> {
   const searches = new Map<string, Result<Searched, readonly Diagnostic[]>>();
-  const original = at(input.variants, 0);
+  const { original } = input;
   const maximizes = request.objective === 'throughput' && request.target === null;
   const cap =
     maximizes && request.latencyMs === undefined
@@ -475,9 +491,7 @@ function candidateFinder(
   // Three nested choices: the number of replicas, the default passes, and the plan of one search.
   const best = async (exclusions: Exclusions, { routeClients }: { routeClients: boolean }) => {
     const bestWith = async (rules: readonly Rule[], replicas: number) => {
-      const variants = input.variants.filter((variant) =>
-        lineageOf(variant).every(({ step }) => exclusions.allows(step.rule)),
-      );
+      const variants = allowedVariants(input, exclusions);
       const found: Searched[] = [];
       for (const variant of variants) {
         const used = isWorthSearching(variant, variants, { ...request, cap }) ? rules : [];
@@ -560,7 +574,8 @@ function saturateInput(
     rules: request.rules,
     solver,
     limits: request.limits,
-    routeClients: request.routeClients ?? false,
+    // Clients select either a group or a partition.
+    routeClients: request.routeClients === true && base.roles.every(({ groups }) => !groups),
     certifies: async (before, after, witness) => {
       const { status } = await certifyStep(before, after, witness, quick, request.signal);
       return status === 'certified';
@@ -636,9 +651,8 @@ async function saturateAndProfile(
   const observed = instrument(program, forwards, constructions, saturated.space.introduced, keys);
   const cuts = forwards.length + constructions.length + keys.length;
   const isAsWritten = cuts === 0 && steps.length === 0;
-  const { counts = [], terms } = variant;
-  const hasBatchers = terms.some((term) => term.isBatched || term.keys !== null);
-  const options = { ...request, hasBursts: hasBatchers && batchesInputs(request.model) };
+  const { counts = [] } = variant;
+  const options = { ...request, hasBursts: isRedesigned(variant) && batchesInputs(request.model) };
   const profile = isAsWritten ? ok(variant.profile) : await measureWorkload(observed, options);
   if (profile.kind === 'err') return profile;
   const betweenPasses = steps.slice(0, -1).map(({ match }) => match.after);
@@ -661,15 +675,14 @@ async function saturateAndProfile(
   });
 }
 
-/** Extracts the best plan of all variants. The first is the original. */
+/** Extracts the best plan of all variants. */
 async function extract(
   searches: readonly Searched[],
-  { services, declined, cluster, sharesHosts }: Variants,
+  { original, services, declined, cluster, sharesHosts }: Variants,
   exclusions: Exclusions,
   request: OptimizeRequest,
 ): Promise<Candidate> {
   report(request, 'extract', `the plan for ${request.objective}`);
-  const original = at(searches, 0).variant;
   const spaceOf = ({ measured, saturated, roots }: Searched) => {
     return { base: measured.program, space: exclusions.spaceLeft(saturated), roots };
   };
@@ -716,7 +729,7 @@ async function extract(
     return [...application.respellings.map(() => application), application];
   });
   const ifClientsRouted = async (): Promise<FrontierPoint | null> => {
-    if (variant.step !== null) return null;
+    if (isRedesigned(variant)) return null;
     const searched = { ...spaceOf(chosen), introduced: saturated.space.introduced };
     const routed = predictClientRouting(extracted, searched, measured, original);
     return runTimeSliced(routed, request.signal);

@@ -7,17 +7,22 @@ import { at, defined } from '../base/assert.ts';
 import { sum } from '../base/collections.ts';
 import { sortedBy } from '../base/order.ts';
 import type { RejectedRewrite } from '../base/search-record.ts';
+import type { ExternalFunctions } from '../engine/exec/functions.ts';
+import { commandsByBucket } from '../engine/sim/profile/bucket-load.ts';
 import type { MeasuredLoad } from '../engine/sim/profile/profiler.ts';
-import type { Design } from '../language/ir/design.ts';
+import { BUCKETS_RULE, type Design, hasBatchers } from '../language/ir/design.ts';
 import type { Keys } from '../language/ir/partition-key.ts';
-import { hasJavaScript, isRequest } from '../language/ir/schema.ts';
+import { hasJavaScript, isReplicated, isRequest } from '../language/ir/schema.ts';
 import { machinesOf, membersOf } from '../language/ir/size.ts';
 import type { ServiceParts } from '../language/replication/design.ts';
+import { bucketsOf } from '../language/replication/movable.ts';
 import { type Checked, type Designed, withDesign } from '../language/syntax/load.ts';
+import type { Solver } from '../proof/smt/solver.ts';
+import { findBucketKeys } from './bucket-keys.ts';
 import { type ComponentLoad, type Measured, roleLoads } from './extract/component-load.ts';
 import { type CostModel, timeOf } from './extract/cost-model.ts';
 import type { Count } from './extract/count.ts';
-import { busiestShare, heaviestShare } from './extract/skew.ts';
+import { busiestGroupShare, busiestShare, heaviestShare } from './extract/skew.ts';
 import { keysText, type ServiceSpace, type ServiceTerm } from './rewrite/services.ts';
 
 export interface Variant extends Measured {
@@ -40,10 +45,12 @@ export interface ServiceStep {
 export interface VariantOptions {
   readonly model: CostModel;
   /** Profiles a program, or returns the reason why that failed. */
-  readonly measure: (checked: Checked) => Promise<MeasuredLoad | string>;
+  readonly measure: (checked: Designed) => Promise<MeasuredLoad | string>;
+  readonly solver: Solver;
+  readonly functions: ExternalFunctions;
 }
 
-const choices = ['isBatched', 'keys', 'reads'] as const;
+const choices = ['isBatched', 'keys', 'hasGroups', 'reads'] as const;
 
 type Change = Partial<Pick<ServiceTerm, (typeof choices)[number]>>;
 
@@ -51,16 +58,17 @@ type Change = Partial<Pick<ServiceTerm, (typeof choices)[number]>>;
 const variantsMax = 16;
 
 /**
- * Returns the original and the variants that extraction must compare, each after the one that it
- * is rewritten from. Of a service's keys, only those with the least skew are used. Groups have
- * batches and markers exactly if those help a single group.
+ * Returns the variants that extraction must compare, each after the one that it is rewritten from.
+ * The first is the original with buckets, if it can have any. Of a service's keys, only those with the
+ * least skew are used. Groups have batches and markers exactly if those help a single group.
  */
 export async function variantsOf(
   original: Variant,
   space: ServiceSpace,
   options: VariantOptions,
 ): Promise<{ readonly variants: readonly Variant[]; readonly declined: RejectedRewrite[] }> {
-  const variants = [original];
+  const root = await withBuckets(original, space, options);
+  const variants = [root];
   const declined: RejectedRewrite[] = [];
   const rewrite = async (before: Variant, index: number, operator: string, change: Change) => {
     const wanted = { ...at(before.terms, index), ...change };
@@ -72,7 +80,9 @@ export async function variantsOf(
     const found = await variantWith(before, term, options);
     if (typeof found !== 'string') {
       const summary = summaryOf(found.checked, term);
-      return { ...found, step: { rule, role: term.role, summary, before } };
+      // Every design has buckets, so they need no step of their own.
+      const step = { rule, role: term.role, summary, before: before === root ? original : before };
+      return { ...found, step };
     }
     const refusal = { condition: 'expansion', reason: found, verdict: 'not-applicable' } as const;
     if (declined.every((each) => each.reason !== found)) {
@@ -86,17 +96,44 @@ export async function variantsOf(
     return after;
   };
   for (const [index, terms] of space.services.entries()) {
-    const keys = leastSkewed(original, terms);
+    const keys = at(root.terms, index).keys ?? keysBySkew(original, terms)[0];
     const reads = terms.find((each) => each.reads !== null)?.reads;
     for (const before of [...variants]) {
       if (variants.length >= variantsMax) break;
       let best = ifItHelps(before, await rewrite(before, index, 'batched', { isBatched: true }));
       if (reads) best = ifItHelps(best, await rewrite(best, index, 'marked', { reads }));
-      const grouped = keys && (await rewrite(best, index, 'partitioned', { keys }));
-      if (grouped !== null) variants.push(grouped);
+      const grouped =
+        keys && (await rewrite(best, index, 'partitioned', { keys, hasGroups: true }));
+      if (grouped) variants.push(grouped);
     }
   }
   return { variants, declined };
+}
+
+/** Returns the original itself if its state cannot move, or if the search stops first. */
+async function withBuckets(
+  original: Variant,
+  { services }: ServiceSpace,
+  options: VariantOptions,
+): Promise<Variant> {
+  const { written } = original.checked;
+  // The flat rules partition a role without a log, which its buckets would prevent.
+  if (!isReplicated(written) || bucketsOf(written, {}).kind === 'err') return original;
+  const terms = at(services, 0).filter((term) => !hasBatchers(term));
+  const keys = await findBucketKeys(original.checked, keysBySkew(original, terms), options.solver);
+  const term = defined(
+    terms.find((each) => each.keys === keys),
+    'the keys are those of a term',
+  );
+  const found = await variantWith(original, term, options);
+  if (typeof found === 'string') return original;
+  const summary = summaryOf(found.checked, term);
+  return { ...found, step: { rule: BUCKETS_RULE, role: term.role, summary, before: original } };
+}
+
+/** Returns false for the original, with or without buckets. */
+export function isRedesigned({ terms }: Variant): boolean {
+  return terms.some(hasBatchers);
 }
 
 /** Returns the variants on the way from the original to this one, without the original. */
@@ -121,14 +158,13 @@ export function sparesOf(variants: readonly Variant[]): ReadonlyMap<string, numb
 async function variantWith(
   before: Variant,
   term: ServiceTerm,
-  { measure }: VariantOptions,
+  { measure, functions }: VariantOptions,
 ): Promise<(Omit<Variant, 'step'> & { readonly checked: Designed }) | string> {
   const terms = before.terms.map((each) => (each.role === term.role ? term : each));
-  const rewritten = terms.filter((term) => term.isBatched || term.keys !== null);
   const design = Object.fromEntries(
-    rewritten.map(({ role, isBatched, keys, reads }) => [
+    terms.map(({ role, isBatched, keys, hasGroups, reads }) => [
       role,
-      { isBatched, keys, ...(reads && { reads }) },
+      { isBatched, keys, hasGroups, ...(reads && { reads }) },
     ]),
   );
   const designed = withDesign(before.checked, design);
@@ -137,7 +173,9 @@ async function variantWith(
   const profile = await measure(checked);
   if (typeof profile === 'string') return profile;
   const measured = { program: checked.program, profile };
-  const counts = checked.services.flatMap((parts) => countsOf(checked, measured, parts, design));
+  const counts = checked.services.flatMap((parts) =>
+    countsOf(checked, measured, parts, { design, functions }),
+  );
   return { ...measured, counts, checked, terms, design };
 }
 
@@ -145,7 +183,7 @@ function countsOf(
   { program }: Designed,
   measured: Measured,
   { role, batcher, batchers, batchersMin: min, groups, name }: ServiceParts,
-  design: Design,
+  { design, functions }: { readonly design: Design; readonly functions: ExternalFunctions },
 ): readonly Count[] {
   const load = defined(roleLoads(measured).get(batcher), 'a batcher has a load');
   const commands = load.arrivals.filter(
@@ -158,7 +196,9 @@ function countsOf(
   const counts: Count[] = [{ parameter: batchers, min, role: batcher, shareOf }];
   if (groups === null) return counts;
   const byKey = busiestShare({ ...load, arrivals: commands }, design[role]?.keys ?? {});
-  return [...counts, { parameter: groups, min: 2, role: null, shareOf: byKey }];
+  const byBucket = busiestGroupShare(commandsByBucket(program, groups, functions));
+  const ofGroup = (count: number): number => Math.max(byKey(count), byBucket(count));
+  return [{ parameter: groups, min: 2, role: null, shareOf: ofGroup }, ...counts];
 }
 
 /** Returns the commands per batch at a role's busiest batcher, or null if it has closed no batch. */
@@ -178,7 +218,8 @@ function messagesOf(arrivals: ComponentLoad['arrivals']): number {
   return sum(arrivals.map(({ messages }) => messages));
 }
 
-function leastSkewed(original: Variant, terms: readonly ServiceTerm[]): Keys | null {
+/** Returns the distinct keys of the terms, with the least skewed first. */
+function keysBySkew(original: Variant, terms: readonly ServiceTerm[]): readonly Keys[] {
   const loads = [...roleLoads(original).values()];
   const skewOf = (keys: Keys): number => {
     const all = loads.flatMap((load) => load.arrivals);
@@ -186,15 +227,18 @@ function leastSkewed(original: Variant, terms: readonly ServiceTerm[]): Keys | n
     return heaviestShare({ ...at(loads, 0), arrivals }, keys);
   };
   const candidates = terms.flatMap(({ keys }) => (keys === null ? [] : [keys]));
-  return sortedBy(candidates, skewOf)[0] ?? null;
+  return sortedBy([...new Set(candidates)], skewOf);
 }
 
-function summaryOf({ written }: Designed, { role, keys, reads }: ServiceTerm): string {
-  if (keys === null && reads !== null) {
+function summaryOf({ written }: Designed, term: ServiceTerm): string {
+  const { role, keys, hasGroups, reads, isBatched } = term;
+  const by = keys === null ? '' : `, by ${keysText(written, role, keys)}`;
+  if (hasGroups) return `gives each partition of \`${role}\` a log of its own${by}`;
+  if (reads !== null) {
     return `lets one replica of \`${role}\` execute each batch of \`${reads.join('`, `')}\``;
   }
-  if (keys === null) return `orders the commands of \`${role}\` in batches`;
-  return `gives each partition of \`${role}\` a log of its own, by ${keysText(written, role, keys)}`;
+  if (isBatched) return `orders the commands of \`${role}\` in batches`;
+  return `lets the state of \`${role}\` move between groups${by}`;
 }
 
 /** The microseconds per command at each role's busiest process, and those in declared functions. */
@@ -228,7 +272,7 @@ export function isWorthSearching(
   if (hasJavaScript(variant.program) && replicas.length > 0)
     return times.some(({ time }) => replicas.every((each) => time > each.time));
   const floor = Math.max(0, ...replicas.map(({ time, functionTime }) => time - functionTime));
-  if (variant.step !== null) return times.some(({ time }) => time > floor);
+  if (isRedesigned(variant)) return times.some(({ time }) => time > floor);
   const beatsFloor = (other: Variant): boolean =>
     machinesOf(other.program) <= (cap ?? 0) &&
     timesOf(other, model).every(({ time }) => time < floor);

@@ -56,11 +56,29 @@ test('the model checker finds a loss that needs both roles of a host to restart'
   expect(counterexample?.diagram.join('\n')).toContain('primary, backup restarts');
 });
 
-const groups = designed(loadService('accounts'), { bank: { isBatched: true, keys: accountKeys } });
+const groups = designed(loadService('accounts'), {
+  bank: { isBatched: true, hasGroups: true, keys: accountKeys },
+});
 const hosts = [
-  ['bank.0:0', 'proposer.0:0', 'acceptor.0:0', 'bank.1:2', 'acceptor.1:2', 'batcher:0'],
+  [
+    'bank.0:0',
+    'proposer.0:0',
+    'acceptor.0:0',
+    'bank.1:2',
+    'acceptor.1:2',
+    'batcher.0:0',
+    'batcher.1:1',
+  ],
   ['bank.0:1', 'proposer.0:1', 'acceptor.0:1', 'bank.1:0', 'proposer.1:0', 'acceptor.1:0'],
-  ['bank.0:2', 'acceptor.0:2', 'bank.1:1', 'proposer.1:1', 'acceptor.1:1', 'batcher:1'],
+  [
+    'bank.0:2',
+    'acceptor.0:2',
+    'bank.1:1',
+    'proposer.1:1',
+    'acceptor.1:1',
+    'batcher.0:1',
+    'batcher.1:0',
+  ],
 ];
 const program = { ...groups.program, hosts };
 const rates = { ...defaultFaultRates, betweenUs: 20_000, lastsUs: 5_000, eachMax: 4 };

@@ -30,7 +30,7 @@ test('more machines buy more groups, and no plan exceeds its limit', soak, async
     expect(plan.machines).toBeLessThanOrEqual(machinesMax);
     counts.push(plan.groups?.[0]?.count ?? 0);
   }
-  expect(counts).toEqual([1, 3, 6]);
+  expect(counts).toEqual([2, 3, 6]);
 });
 
 test(

@@ -13,9 +13,14 @@ import { at, defined } from '../../base/assert.ts';
 import type { Head } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
 import type { Channel, Program, Role } from '../../language/ir/program.ts';
-import { baseRole, channelNamed, outboundChannels, roleNamed } from '../../language/ir/schema.ts';
-import { entersFamily, groupsOf, partitionsOf, staysInGroup } from '../../language/ir/size.ts';
-import { floorModulo } from './arithmetic.ts';
+import {
+  baseRole,
+  channelNamed,
+  clientRoles,
+  outboundChannels,
+  roleNamed,
+} from '../../language/ir/schema.ts';
+import { groupKeyOf, groupsOf, partitionsOf, staysInGroup } from '../../language/ir/size.ts';
 import { compileExpression, frameOf } from './closures/expression.ts';
 import { variableTable } from './closures/join.ts';
 import { EvaluationAbort, type RuntimeFault } from './fault.ts';
@@ -230,14 +235,17 @@ export function linkedNodes(topology: Topology, node: TopologyNode): readonly To
   );
 }
 
-/** Returns the nodes that a client connects to: those that receive from or send to clients. */
-export function clientFacingNodes(topology: Topology): readonly TopologyNode[] {
+/** Returns the nodes that receive from or send to these external roles. */
+export function clientFacingNodes(
+  topology: Topology,
+  roles: readonly Role[] = clientRoles(topology.program),
+): readonly TopologyNode[] {
   const { program, nodes } = topology;
-  const external = new Set(program.roles.filter((role) => role.external).map(({ name }) => name));
+  const external = new Set(roles.map(({ name }) => name));
   return nodes.filter(
     (node) =>
       program.channels.some((each) => external.has(each.from) && each.to === node.role) ||
-      channelsSentBy(topology, node).some(({ toClients }) => toClients),
+      channelsSentBy(topology, node).some(({ channel }) => external.has(channel.to)),
   );
 }
 
@@ -280,7 +288,9 @@ function compileRouter(
   const { name } = channel;
   const parts = partitionsOf(program, channel.to);
   const groups = groupsOf(program, channel.to);
-  const isEntering = entersFamily(program, channel);
+  const groupKey = groupKeyOf(program, channel);
+  const groupOf =
+    groupKey && compilePartitionKey(program, { ...channel, route: [groupKey] }, functions);
   const keyOf = compilePartitionKey(program, channel, functions);
   return (destination, fact, senderGroup = 0) => {
     if (!Number.isInteger(destination) || destination < 0 || destination >= members) {
@@ -299,8 +309,12 @@ function compileRouter(
         return noSuchAddress(`the partition key of \`${name}\` cannot be evaluated`);
       part = partitionOf(key, parts);
     }
-    let group = 0;
-    if (groups > 1) group = isEntering ? floorModulo(fact[0] as number, groups) : senderGroup;
+    let group = groups > 1 ? senderGroup : 0;
+    if (groups > 1 && groupOf !== null) {
+      const key = groupOf(fact);
+      if (key === null) return noSuchAddress(`the group of \`${name}\` cannot be evaluated`);
+      group = partitionOf(key, groups);
+    }
     return first + (group * members + destination) * parts + part;
   };
 }

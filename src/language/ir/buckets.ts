@@ -1,10 +1,32 @@
 /** Buckets: the units in which the state of a replicated role moves between groups. */
 
-import type { Expression } from './expression.ts';
-import type { Column } from './type.ts';
+import { binary, call } from './build.ts';
+import { type Expression, int } from './expression.ts';
+import type { Column, Type } from './type.ts';
 
 /** Keys hash to the buckets below this number. The bucket with this number is the directory. */
 export const bucketCount = 256;
+
+/**
+ * Returns the bucket of a key. An integer takes Fibonacci hashing, which spreads consecutive keys and
+ * is cheaper than `hash`.
+ */
+export function bucketOfKey(key: Expression, type: Type | null | undefined): Expression {
+  if (type?.kind !== 'int') return binary(call('hash', key), '%', int(bucketCount));
+  // The prime breaks up strides, and the factor is the golden section of the buckets.
+  const scrambled = binary(binary(key, '%', int(4093)), '*', int(159));
+  return binary(scrambled, '%', int(bucketCount));
+}
+
+/** Returns the group, from 0, that a plan gives a bucket to. Each group gets one range. */
+export function groupOfBucket(bucket: number, groups: number): number {
+  return Math.floor((bucket * groups) / bucketCount);
+}
+
+/** Spells `groupOfBucket`. `groups` is the name of a parameter. */
+export function groupExpression(bucket: Expression, groups: string): Expression {
+  return binary(binary(bucket, '*', { kind: 'parameter', name: groups }), '/', int(bucketCount));
+}
 
 /** The external roles that administer a deployment, and that read its directory. */
 export const OPERATOR = 'compart_operator';

@@ -9,6 +9,7 @@ export function serviceDesignSchema(keys: z.ZodType<Keys>): z.ZodType<ServiceDes
   return z.object({
     isBatched: z.boolean(),
     keys: keys.nullable(),
+    hasGroups: z.boolean(),
     reads: z.array(z.string()).exactOptional(),
   });
 }

@@ -1,27 +1,37 @@
 /**
  * Designs: how the optimizer wants each replicated role to be expanded. A role without a
- * design gets the direct expansion, with one group and one slot per command.
+ * design gets the direct expansion, with one group and one slot per command. Every design has
+ * buckets and moves if the program allows them.
  */
 
 import type { Expression } from './expression.ts';
 import { type Keys, keyExpression } from './partition-key.ts';
 import type { Channel, Program } from './program.ts';
 
-/** A role with batches or keys is reached through batchers, which also route its commands. */
+/** A role with batches or groups is reached through the batchers of each group. */
 export interface ServiceDesign {
   /** False if each batch has one command. */
   readonly isBatched: boolean;
-  /** The key of each input and relation, by which commands go to groups. Null for one group. */
+  /** The key of each input and relation, which gives its bucket. Null if the role has one bucket. */
   readonly keys: Keys | null;
+  /** True if several groups divide the buckets. It needs keys. */
+  readonly hasGroups: boolean;
   /** The requests that travel in markers, which one replica executes. */
   readonly reads?: readonly string[];
 }
+
+/** The step of a plan whose design adds only the buckets. Any other design includes it. */
+export const BUCKETS_RULE = 'partition/buckets';
 
 /** By the name of the role. */
 export type Design = Readonly<Record<string, ServiceDesign>>;
 
 export function designOf(design: Design, role: string): ServiceDesign | undefined {
   return Object.hasOwn(design, role) ? design[role] : undefined;
+}
+
+export function hasBatchers({ isBatched, hasGroups }: Omit<ServiceDesign, 'reads'>): boolean {
+  return isBatched || hasGroups;
 }
 
 /** Returns the key of a channel as expressions over its columns. It is empty if there is none. */

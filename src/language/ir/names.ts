@@ -65,7 +65,9 @@ function withClearRoute(channel: Channel, values: ReadonlyMap<string, number>): 
     const value = isHidden ? values.get(of.name) : undefined;
     return value === undefined ? mapSubexpressions(of, clear) : int(value);
   };
-  return channel.route.length === 0 ? channel : { ...channel, route: channel.route.map(clear) };
+  const { route, group } = channel;
+  if (route.length === 0 && group === undefined) return channel;
+  return { ...channel, route: route.map(clear), ...(group && { group: clear(group) }) };
 }
 
 /** A parameter `p` of the module `m` can always be set as `m_p`. */

@@ -182,6 +182,8 @@ export interface Channel {
    * are hashed.
    */
   readonly route: readonly Expression[];
+  /** `group (e)`: an integer over the columns that selects the receiving group. See `groupKeyOf`. */
+  readonly group?: Expression;
 }
 
 export interface FunctionDeclaration {

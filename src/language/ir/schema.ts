@@ -3,6 +3,7 @@
 import { groupBy } from '../../base/collections.ts';
 import { reachable } from '../../base/graph.ts';
 import { memoized } from '../../base/memoized.ts';
+import { isOperator } from './buckets.ts';
 import { atomOf } from './clause.ts';
 import { callsIn, type Expression } from './expression.ts';
 import type { Channel, Dependency, Invariant, Program, Role } from './program.ts';
@@ -40,6 +41,16 @@ export function roleNamed({ roles }: Pick<Program, 'roles'>, name: string): Role
 /** Checks whether the role stands for clients. */
 export function isExternal(program: Pick<Program, 'roles'>, role: string): boolean {
   return roleNamed(program, role)?.external === true;
+}
+
+/** Checks whether a written program has a role with a log. */
+export function isReplicated({ roles }: Pick<Program, 'roles'>): boolean {
+  return roles.some(({ log }) => log !== undefined);
+}
+
+/** Returns the external roles of applications. Only a managed deployment admits the operator. */
+export function clientRoles({ roles }: Pick<Program, 'roles'>): readonly Role[] {
+  return roles.filter(({ name, external }) => external && !isOperator(name));
 }
 
 /** Checks whether the name is that of a channel on which clients send. */
@@ -217,4 +228,12 @@ export function calledFunctions(
 /** Returns the channels from a role to itself. */
 export function loopbackChannels(program: Program, role: string): readonly Channel[] {
   return inboundChannels(program, role).filter(({ from }) => from === role);
+}
+
+/** Returns the expressions by which a channel selects a group and a partition. */
+export function selectorsOf(channel: {
+  readonly route: readonly Expression[];
+  readonly group?: Expression | undefined;
+}): readonly Expression[] {
+  return channel.group === undefined ? channel.route : [channel.group, ...channel.route];
 }

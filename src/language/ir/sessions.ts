@@ -55,6 +55,3 @@ export const idempotentIdMin: number = 2 ** 52;
 
 /** The first request id that `session_open` hands out, as in `std/sessions.ir`. */
 export const issuedIdMin: number = 2 ** 32;
-
-/** A group accepts this many ids beyond those it knows of: 256 blocks, which suffice unless it is down. */
-export const idsAhead: number = 2 ** 28;

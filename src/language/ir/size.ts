@@ -1,6 +1,8 @@
 /** Counts the members, partitions, groups and machines of a checked program. */
 
+import { at } from '../../base/assert.ts';
 import { constantIn } from './constant.ts';
+import { type Expression, variable } from './expression.ts';
 import type { Channel, Program } from './program.ts';
 import { baseRole, roleNamed } from './schema.ts';
 
@@ -28,10 +30,16 @@ export function groupsOf(program: Program, role: string): number {
   return name === null ? 1 : constantIn(program, { kind: 'parameter', name });
 }
 
-/** Returns true if a channel enters a family from outside. Its first column selects the group. */
+/** Returns true if a channel enters a family from outside. */
 export function entersFamily(program: Program, { from, to }: Channel): boolean {
   const family = familyOf(program, to);
   return family !== null && family !== familyOf(program, from);
+}
+
+/** Returns `e`, if a channel enters group `e mod groups` of a family. The default is its first column. */
+export function groupKeyOf(program: Program, channel: Channel): Expression | null {
+  if (!entersFamily(program, channel)) return null;
+  return channel.group ?? variable(at(channel.columns, 0).name);
 }
 
 /** Returns true if both ends of a channel are in one family. Its messages stay in their group. */

@@ -170,9 +170,10 @@ function validateChannel(program: Program, channel: Channel): void {
   const receiver = roleNamed(program, to);
   invariant(sender !== undefined && receiver !== undefined, `both ends of \`${name}\` are roles`);
   invariant(
-    !entersFamily(program, channel) ||
-      (!sender.external && channel.columns[0]?.type.kind === 'int'),
-    `\`${name}\` enters a family only from a node, and its first column selects the group`,
+    entersFamily(program, channel)
+      ? channel.group !== undefined || channel.columns[0]?.type.kind === 'int'
+      : channel.group === undefined,
+    `\`${name}\` selects a group if and only if it enters a family`,
   );
   const isRouted = route.length > 0;
   invariant(

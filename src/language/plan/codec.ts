@@ -228,6 +228,7 @@ const schema: z.ZodType<PlanDocument> = z.object({
     text: z.string(),
   }),
   ir: z.string(),
+  directory: z.string().exactOptional(),
   cost,
   design: design.exactOptional(),
   original: deployment.extend({ placement }),

@@ -6,7 +6,7 @@ import { printClause } from '../ir/print/clause.ts';
 import { printExpression } from '../ir/print/expression.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { channelNamed, inboundChannels, roleNamed } from '../ir/schema.ts';
-import { entersFamily, groupsOf, membersOf, partitionsOf } from '../ir/size.ts';
+import { groupKeyOf, groupsOf, membersOf, partitionsOf } from '../ir/size.ts';
 import { typeOf } from '../ir/typing.ts';
 import type {
   BrokenDependencyText,
@@ -42,9 +42,9 @@ export function describeGroups(program: Program, design: Design): readonly Repli
   if (written === undefined) return [];
   return written.roles.flatMap(({ name: role, log }) => {
     if (log === undefined) return [];
-    const { isBatched = false, keys = null, reads } = designOf(design, role) ?? {};
+    const { isBatched = false, hasGroups, keys, reads } = designOf(design, role) ?? {};
     const routes = inboundChannels(written, role).flatMap((channel) =>
-      routeOf(channel, keys ?? {}),
+      routeOf(channel, (hasGroups && keys) || {}),
     );
     return {
       role,
@@ -125,8 +125,10 @@ function partitionKey(program: Program, role: string): readonly string[] {
 
 function groupText(program: Program, channel: Channel): string {
   const groups = groupsOf(program, channel.to);
-  if (groups === 1 || !entersFamily(program, channel)) return '';
-  return `group ${channel.columns[0]?.name} mod ${groups}, `;
+  const key = groupKeyOf(program, channel);
+  if (groups === 1 || key === null) return '';
+  const text = printExpression(key);
+  return `group ${key.kind === 'binary' ? `(${text})` : text} mod ${groups}, `;
 }
 
 function routeText(program: Program, channel: Channel): string {

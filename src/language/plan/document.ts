@@ -23,15 +23,17 @@ export interface PlanDocument {
   readonly seed: number;
   /** The original program. */
   readonly program: ProgramReference;
-  /** The plan as the source text of a program. */
+  /** The plan as the source text of a program. Every group of a managed deployment runs it. */
   readonly ir: string;
+  /** The text that the directory of a managed deployment runs. Absent if `ir` has no buckets. */
+  readonly directory?: string;
   /** What is proved about `ir`, in sum. `trace` has the details. */
   readonly certificate: Certificate;
   /** What is proved about each log. Absent if there is none, and in plans of earlier versions. */
   readonly logs?: readonly LogStatus[];
   /** The objective and constraints that the plan was chosen for. */
   readonly cost: CostRequest;
-  /** How the replicated roles are expanded. Absent if all have the direct expansion. */
+  /** How the replicated roles are expanded. Absent if the plan starts from the original. */
   readonly design?: Design;
   /** The deployment of the original program. */
   readonly original: Deployment;

@@ -8,7 +8,7 @@ import { at } from '../../base/assert.ts';
 import { groupBy, sum } from '../../base/collections.ts';
 import { counted } from '../../base/counted.ts';
 import { by, inOrder, sorted, sortedBy } from '../../base/order.ts';
-import type { Deployment, PlacedMachine, PlanRole } from './document.ts';
+import type { Deployment, PlacedMachine, PlanDocument, PlanRole } from './document.ts';
 
 export type RoleSize = Pick<
   PlanRole,
@@ -54,6 +54,11 @@ export function hostsOf(placement: readonly PlacedMachine[]): readonly (readonly
 /** Checks whether some host runs several nodes. */
 export function sharesHosts({ placement = [] }: Pick<Deployment, 'placement'>): boolean {
   return hostsOf(placement).some((nodes) => nodes.length > 1);
+}
+
+/** Returns the placement if it binds a scheduler, which it does with `--cores` or `--zones`. */
+export function bindingPlacement({ plan, cost }: PlanDocument): PlanDocument['plan']['placement'] {
+  return cost.cores === undefined ? undefined : plan.placement;
 }
 
 /** Gives each node a host of its own, on as few machines as a greedy search can. */

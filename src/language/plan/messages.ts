@@ -89,7 +89,10 @@ export const codecMessages: Messages<CodecMessages> = defineMessages<CodecMessag
   PL0103: {
     title: 'a plan that lacks a required field',
     remedy: 'Optimize the program again, and do not edit the plan.',
-    render: ({ file, field }) => ({ message: `${file} lacks \`${field}\`` }),
+    render: ({ file, field }) => ({
+      message: `${file} lacks \`${field}\``,
+      help: [regenerateHelp],
+    }),
   },
   PL0104: {
     title: 'a plan field with an invalid value',

@@ -1,6 +1,7 @@
 /** Explains in words why the second-best plan ranks below the best. */
 
 import type { CostRequest, PlanRole, Prediction } from './document.ts';
+import { nodeCount } from './machines.ts';
 
 export interface RankedPlan {
   readonly machines: number;
@@ -15,9 +16,12 @@ export function explainRunnerUp(chosen: RankedPlan, other: RankedPlan, cost: Cos
   const slower = objective === 'latency' ? moreLatency(best, second) : lessThroughput(best, second);
   if (slower !== null) return slower;
   const more = other.machines - chosen.machines;
+  const gain = gainWithinTolerance(best, second, cost);
+  if (more <= 0 && nodeCount(other.roles) > nodeCount(chosen.roles)) {
+    return `more nodes for ${gain ?? 'a gain'}, which is within the cost model's tolerance`;
+  }
   if (more <= 0) return `as good, with ${describeRoleDifferences(chosen.roles, other.roles)}`;
   const machines = `${more} ${more === 1 ? 'machine' : 'machines'} more`;
-  const gain = gainWithinTolerance(best, second, cost);
   if (gain !== null) return `${machines} for ${gain}, which is within the cost model's tolerance`;
   if (target !== undefined) return `${machines} to reach the target`;
   return objective === 'machines' || objective === 'dollars'

@@ -2,6 +2,7 @@
 
 import { counted } from '../../base/counted.ts';
 import { rate } from '../../base/figures.ts';
+import { BUCKETS_RULE } from '../ir/design.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
 import type {
   Assessment,
@@ -12,20 +13,15 @@ import type {
 } from './document.ts';
 import { nodeCount, sharesHosts } from './machines.ts';
 
-/** Returns false if the plan is the original, with a host for each node. */
+/** Returns false if the plan is the original, apart from its buckets, with a host for each node. */
 export function isChanged({ trace, plan }: Pick<PlanDocument, 'trace' | 'plan'>): boolean {
-  return trace.length > 0 || sharesHosts(plan);
+  return trace.some(({ rule }) => rule !== BUCKETS_RULE) || sharesHosts(plan);
 }
 
 /** Says how many nodes share how many hosts, or returns null if each has its own. */
 export function sharingText({ plan }: PlanDocument): string | null {
   if (!sharesHosts(plan)) return null;
   return `${nodeCount(plan.roles)} nodes share ${counted(plan.processes ?? 0, 'host')}`;
-}
-
-/** Returns the placement if it binds a scheduler, which it does with `--cores` or `--zones`. */
-export function bindingPlacement({ plan, cost }: PlanDocument): PlanDocument['plan']['placement'] {
-  return cost.cores === undefined ? undefined : plan.placement;
 }
 
 /** States the predicted value of the objective. For `machines`, that is the throughput. */

@@ -5,7 +5,7 @@
 
 import {
   type BucketRange,
-  bucketCount,
+  bucketOfKey,
   type MovableRole,
   type MovedTable,
   OPERATOR,
@@ -15,7 +15,7 @@ import { type Clause, plainArguments } from '../ir/clause.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
 import { type Expression, int, WILDCARD } from '../ir/expression.ts';
 import { type Keys, keyExpression } from '../ir/partition-key.ts';
-import type { Channel, Role } from '../ir/program.ts';
+import type { Channel, Program, Role } from '../ir/program.ts';
 import { inboundChannels, isExternal } from '../ir/schema.ts';
 import { type Column, INT, STRING } from '../ir/type.ts';
 import { typeOf } from '../ir/typing.ts';
@@ -40,7 +40,7 @@ export interface BucketOptions extends Bucketing {
   /** The relations of the role's state, without those of its sessions and delays. */
   readonly state: readonly string[];
   readonly sessions: Sessions | null;
-  /** The names that the log will declare. It must keep those that it has in a plan (split-log.ts). */
+  /** The names that the log will declare. It keeps those that it has in the original. */
   readonly reserved?: readonly string[];
   readonly isByMember?: true;
 }
@@ -57,6 +57,18 @@ interface Declared {
 /** Returns the bindings of names that a template shares with an instance of another. */
 function shared(instance: Instance, ...names: readonly string[]): Record<string, string> {
   return Object.fromEntries(names.map((name) => [name, instance(name)]));
+}
+
+/** Returns the bucket of the key `terms`, which are expressions over `columns`. */
+export function bucketOf(
+  program: Program,
+  role: Role,
+  columns: readonly Column[],
+  terms: readonly Expression[],
+): Expression {
+  const key = tupleOf(terms);
+  const types = new Map(columns.map(({ name, type }) => [name, type]));
+  return bucketOfKey(key, typeOf(key, { program, role, types }));
 }
 
 /** Construction wraps the role, before it is replicated. `inspect` completes the work afterwards. */
@@ -77,7 +89,7 @@ export class Buckets {
     this.#role = written.name;
     this.#options = options;
     this.#inputs = inboundChannels(expansion.program, written.name).filter(
-      ({ name }) => !sessions?.broadcasts.includes(name),
+      ({ name }) => name !== sessions?.ack,
     );
     const ownClauses = expansion.role(written.name).clauses;
     this.#handover = this.#instantiate('handover', {
@@ -186,26 +198,19 @@ export class Buckets {
     return terms?.map((term) => keyExpression(term, namesOf(columns)));
   }
 
-  /** An integer takes Fibonacci hashing, which spreads consecutive keys and is cheaper than `hash`. */
   #bucketOf(declared: Declared): Expression {
     const terms = this.#keyOf(declared) ?? [];
     const { lo, isByMember } = this.#options;
     if (isByMember) return binary(int(lo), '+', call('ordinal', { kind: 'me' }));
     if (terms.length === 0) return int(lo);
-    const key = tupleOf(terms);
-    const types = new Map(declared.columns.map(({ name, type }) => [name, type]));
-    const scope = { program: this.#expansion.program, role: this.#options.written, types };
-    if (typeOf(key, scope)?.kind !== 'int') return binary(call('hash', key), '%', int(bucketCount));
-    // The prime breaks up strides, and the factor is the golden section of the buckets.
-    const scrambled = binary(binary(key, '%', int(4093)), '*', int(159));
-    return binary(scrambled, '%', int(bucketCount));
+    return bucketOf(this.#expansion.program, this.#options.written, declared.columns, terms);
   }
 
   /** The gate stops the messages that need an event. The others could react to a dropped or initial state. */
   #sendOnlyAsOwner(own: readonly Clause[]): void {
     const expansion = this.#expansion;
     const events = eventRelations(expansion.program, expansion.role(this.#role));
-    const isOwner = holds(this.#handover('owns'), [WILDCARD]);
+    const isOwner = holds(this.#handover('isOwner'), []);
     const guarded = (clause: Clause): Clause =>
       own.includes(clause) && clause.kind === 'send' && !isEventClause(clause, events)
         ? { ...clause, body: [...clause.body, isOwner] }

@@ -9,7 +9,7 @@
 import { defined } from '../../base/assert.ts';
 import type { Span } from '../../base/source.ts';
 import type { MovableRole } from '../ir/buckets.ts';
-import { type Design, designOf } from '../ir/design.ts';
+import { type Design, designOf, hasBatchers } from '../ir/design.ts';
 import { withoutCapture } from '../ir/names.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { onceChannels } from '../ir/schema.ts';
@@ -18,6 +18,7 @@ import { lowerDefaults, splitSums } from './aggregates.ts';
 import { type Bucketing, type BucketOptions, Buckets, type bucketTemplates } from './buckets.ts';
 import type { ServiceParts } from './design.ts';
 import { declaredNames, Expansion, type Module } from './expansion.ts';
+import { inGroups } from './groups.ts';
 import { addRejection, addSpecificationGate, canFaultInHost } from './limits.ts';
 import { addLoopback } from './loopback.ts';
 import { addSessions } from './once.ts';
@@ -59,12 +60,14 @@ export interface Expanded {
   /** One entry for each role that has batchers. */
   readonly services: readonly ServiceParts[];
   readonly movable: readonly MovableRole[];
+  /** The channels on which the delays of replicated roles expire, with the relation of each. */
+  readonly expiries: ReadonlyMap<string, string>;
 }
 
 export interface ExpandOptions {
   readonly replicates: boolean;
   readonly design?: Design;
-  /** By role. The result is then the program of one group, so the design must have no keys. */
+  /** The buckets of each role whose state can move. */
   readonly buckets?: ReadonlyMap<string, Bucketing>;
 }
 
@@ -84,25 +87,26 @@ export function expand(
   for (const role of written.roles.filter(({ log }) => !replicates && log !== undefined)) {
     addSpecificationGate(expansion, role, errorOf(role));
   }
-  const members: BucketOptions[] = [];
-  for (const role of written.roles.filter((each) => !replicated.includes(each))) {
-    const bucketing = buckets?.get(role.name);
-    const waitsForDisk = role.relations.some(({ durable }) => durable);
-    // The specification of a replicated role must hand out the same ids as its replicas.
-    const isDurable = waitsForDisk || role.log !== undefined;
-    const options = {
-      suffix: suffixOf(role),
-      isDurable,
-      waitsForDisk,
-      isMovable: bucketing !== undefined,
-    };
-    const sessions = withSessions.includes(role)
-      ? addSessions(expansion, role.name, template('sessions'), options)
-      : null;
-    if (bucketing === undefined) continue;
-    const state = namesOf(role.relations).filter((name) => isCarried(role, name));
-    members.push({ ...bucketing, written: role, template, state, sessions });
-  }
+  const members = written.roles
+    .filter((role) => !replicated.includes(role))
+    .flatMap((role): BucketOptions[] => {
+      const bucketing = buckets?.get(role.name);
+      const waitsForDisk = role.relations.some(({ durable }) => durable);
+      // The specification of a replicated role must hand out the same ids as its replicas.
+      const isDurable = waitsForDisk || role.log !== undefined;
+      const options = {
+        suffix: suffixOf(role),
+        isDurable,
+        waitsForDisk,
+        isMovable: bucketing !== undefined,
+      };
+      const sessions = withSessions.includes(role)
+        ? addSessions(expansion, role.name, template('sessions'), options)
+        : null;
+      if (bucketing === undefined) return [];
+      const state = namesOf(role.relations).filter((name) => isCarried(role, name));
+      return [{ ...bucketing, written: role, template, state, sessions }];
+    });
   for (const { name } of replicated) lowerDefaults(expansion, name);
   for (const { name } of replicated) expansion.program = asOneMember(expansion.program, name);
   for (const role of replicated) {
@@ -123,7 +127,7 @@ export function expand(
       relations: old.relations.map((each) => ({ ...each, durable: isCarried(old, each.name) })),
     }));
     const chosen = designOf(design, name);
-    const isPartitioned = chosen?.keys != null;
+    const isPartitioned = chosen?.hasGroups === true;
     const options = { suffix: suffixOf(role), isDurable: true, waitsForDisk: false, isPartitioned };
     const state = namesOf(expansion.role(name).relations.filter(({ durable }) => durable));
     const bucketing = buckets?.get(name);
@@ -143,9 +147,7 @@ export function expand(
       template: template('replica'),
       audit: library.templates.get('audit') ?? null,
       batching:
-        chosen?.isBatched || chosen?.keys
-          ? { design: chosen, template: template('batched') }
-          : null,
+        chosen && hasBatchers(chosen) ? { design: chosen, template: template('batched') } : null,
       isPaced,
       isQualified: replicated.length > 1,
       sessions,
@@ -154,8 +156,11 @@ export function expand(
     });
     if (movable !== undefined) expansion.movable.push(movable.inspect(replica));
   }
-  // These come last, so that the logs have the same names as in a plan.
+  // These come last, so that the logs have the same names as in the original.
   for (const options of members) addMemberBuckets(expansion, options, template('delays'));
+  for (const parts of expansion.services) {
+    expansion.program = inGroups(expansion, parts, designOf(design, parts.role)?.keys ?? {});
+  }
   // Lemmas describe the clauses as they were written.
   const roles = expansion.program.roles.map(
     ({ log, ...role }): Role => (log === undefined ? role : { ...role, sequential: true }),
@@ -206,6 +211,7 @@ export function finishExpansion(expansion: Expansion): Expanded {
     declarations: spans,
     services,
     movable: expansion.movable,
+    expiries: expansion.expiries,
   };
 }
 

@@ -21,6 +21,7 @@ import {
   type Renaming,
   renameExpression,
   renameModule,
+  renameType,
 } from './rewrite.ts';
 import { namesOf, type Row, withRows } from './rows.ts';
 
@@ -155,16 +156,17 @@ export class Expansion {
   instantiate(module: Module, binding: Binding): Instance {
     const { existing = {}, types = {}, constants = {}, rows = {} } = binding;
     let generic = module.program;
-    for (const [type, schemas] of Object.entries(rows)) generic = withRows(generic, type, schemas);
+    for (const [type, schemas] of Object.entries(rows))
+      generic = withRows(generic, type, schemas.map(quoted));
     const names = this.#namesFor(generic, module, binding);
     const renaming: Renaming = {
-      name: (name) => names.get(name) ?? name,
+      name: (name) => names.get(name) ?? unquoted(name),
       variable: (name) =>
         this.#parameters.has(name) ? unusedName(`${name}_`, this.#parameters) : name,
       parameter: (name) =>
         new Map(Object.entries(constants)).get(name) ?? {
           kind: 'parameter',
-          name: module.parameterNames.get(name) ?? name,
+          name: module.parameterNames.get(name) ?? unquoted(name),
         },
       types: new Map(Object.entries(types)),
     };
@@ -240,6 +242,28 @@ export class Expansion {
       invariants: [...program.invariants, ...instance.invariants],
     };
   }
+}
+
+/** No declaration has a name that starts with this. */
+const QUOTE = "'";
+
+/** Marks the program's names in a schema, so that they are not taken for those of a module. */
+function quoted(row: Row): Row {
+  const quoting: Renaming = {
+    name: (name) => QUOTE + name,
+    variable: (name) => name,
+    parameter: (name) => ({ kind: 'parameter', name: QUOTE + name }),
+    types: new Map(),
+  };
+  return {
+    ...row,
+    columns: row.columns.map((each) => ({ ...each, type: renameType(each.type, quoting) })),
+    ...(row.bucket && { bucket: renameExpression(row.bucket, quoting) }),
+  };
+}
+
+function unquoted(name: string): string {
+  return name.startsWith(QUOTE) ? name.slice(QUOTE.length) : name;
 }
 
 /**

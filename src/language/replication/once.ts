@@ -2,12 +2,12 @@
 
 import { at, defined } from '../../base/assert.ts';
 import { sha256 } from '../../base/digest.ts';
-import { atomOf, type Clause, type Literal, presentAtoms } from '../ir/clause.ts';
+import { withParameters } from '../ir/constant.ts';
 import { int } from '../ir/expression.ts';
 import { SENT_AT } from '../ir/method.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { channelNamed, onceChannels, outboundChannels } from '../ir/schema.ts';
-import { idempotentIdMin, idsAhead, sessionChannelNames } from '../ir/sessions.ts';
+import { idempotentIdMin, sessionChannelNames } from '../ir/sessions.ts';
 import type { Expansion, Instance, Module } from './expansion.ts';
 import { boxLattices, divertSends, unboxLattices } from './messages.ts';
 import { addressedColumns, copyName, type Row } from './rows.ts';
@@ -61,8 +61,8 @@ export interface Sessions {
   readonly table: string;
   /** The stored replies, whose first column is the session. A request may have several. */
   readonly stored: readonly string[];
-  /** The channels whose messages have no key, and go to every group. */
-  readonly broadcasts: readonly string[];
+  /** The channel `session_ack`, whose messages have no key and go to every group. */
+  readonly ack: string;
   readonly replies: readonly Row[];
   readonly name: Instance;
 }
@@ -112,21 +112,23 @@ export function addSessions(
   }
   const before = new Set(expansion.role(role).relations);
   const sessionNames: readonly string[] = Object.values(sessionChannelNames);
-  const knownLate = isPartitioned ? idsAhead : 0;
+  const idsAhead = isPartitioned ? idempotentIdMin : 0;
   const instance = expansion.instantiate(template, {
     existing,
     hint: (name) => (sessionNames.includes(name) ? name + suffix : name),
     constants: {
       waitsForDisk: int(waitsForDisk ? 1 : 0),
       forgets: int(isDurable ? 0 : 1),
-      // Independent groups do not hear which ids are handed out.
-      idsAhead: int(isMovable ? idempotentIdMin : knownLate),
+      // It stays a parameter for the controller, which may add groups.
+      ...(!isMovable && { idsAhead: int(idsAhead) }),
     },
     rows: {
       Request: requests.map(rowOfRequest).map((row) => (isMovable ? numberedByName(row) : row)),
       Reply: [...replies.values()],
     },
   });
+  const parameter = defined(template.parameterNames.get('idsAhead'), 'the template declares it');
+  if (isMovable) expansion.program = withParameters(expansion.program, { [parameter]: idsAhead });
   expansion.change(role, ({ relations }) => ({
     sequential: true,
     relations: relations.map((each) =>
@@ -138,9 +140,6 @@ export function addSessions(
     fresh: instance('fresh'),
     replies: [...replies.values()].map((each) => [instance(copyName('replied', each)), each.name]),
   });
-  const horizon = instance('horizon');
-  // An unused input would still take a case of the log's commands.
-  if (!isPartitioned) expansion.program = withoutChannel(expansion.program, horizon);
   const channels = expansion.program.channels.map((channel) => {
     const { once: _, ...flags } = channel.flags;
     return requests.includes(channel) ? { ...channel, flags } : channel;
@@ -149,8 +148,7 @@ export function addSessions(
   const stored = [...replies.values()].map((reply) => instance(copyName('stored', reply)));
   const [silent, table] = [instance('silent'), instance('session')];
   const names = { silent, table, stored, name: instance };
-  const broadcasts = [instance(sessionChannelNames.ack), ...(isPartitioned ? [horizon] : [])];
-  return { ...names, broadcasts, replies: [...replies.values()] };
+  return { ...names, ack: instance(sessionChannelNames.ack), replies: [...replies.values()] };
 }
 
 /** The digest of a request must stay the same when a new version adds a channel. */
@@ -163,18 +161,4 @@ function rowOfRequest({ name, columns: all }: Channel): Row {
   const columns = all.slice(2);
   const key = [...columns.keys()].filter((index) => at(columns, index).name !== SENT_AT);
   return { name, columns, key };
-}
-
-/** Removes a channel on which nothing is sent, with the clauses that need it and its negations. */
-function withoutChannel(program: Program, name: string): Program {
-  const needs = (clause: Clause): boolean =>
-    clause.head.relation === name || presentAtoms(clause, name).length > 0;
-  const isKept = (literal: Literal): boolean => atomOf(literal)?.relation !== name;
-  const roles = program.roles.map((role) => ({
-    ...role,
-    clauses: role.clauses
-      .filter((clause) => !needs(clause))
-      .map((clause) => ({ ...clause, body: clause.body.filter(isKept) })),
-  }));
-  return { ...program, roles, channels: program.channels.filter((each) => each.name !== name) };
 }

@@ -106,8 +106,6 @@ export interface CommandLog {
   readonly hostPorts: Readonly<Record<string, string>>;
   /** Relations of the host that the replica must save with the role's state. */
   readonly state: readonly Row[];
-  /** Must be called once the replica has been added. */
-  readonly finish?: () => void;
 }
 
 export interface CommandLogOptions {

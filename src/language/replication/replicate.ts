@@ -90,13 +90,12 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     return { channel, relation };
   });
 
-  const broadcasts = sessions?.broadcasts ?? [];
   const ordering = { log, layout, inputs, isQualified };
   const names = { commands: commands.map(({ relation }) => relation), state: namesOf(state) };
   const group =
     batching === null
       ? addDirectLog(expansion, role, ordering)
-      : addBatchedLog(expansion, role, { ...ordering, ...batching, ...names, broadcasts, hint });
+      : addBatchedLog(expansion, role, { ...ordering, ...batching, ...names, hint });
   const rows = [...state, ...group.state].map((row) => ({
     ...row,
     bucket: index?.rows.find(({ name }) => name === row.name)?.bucket ?? int(-1),
@@ -149,7 +148,6 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     expansion.change(group.front, () => ({ sequential: true }));
   }
   reportFaults(expansion, role);
-  group.finish?.();
   const own = { execute: replica('execute'), next: replica('next'), filled: replica('filled') };
   expansion.replicas.push({
     role,

@@ -133,6 +133,7 @@ export function renameModule(module: Program, renaming: Renaming): Program {
       from: name(each.from),
       to: name(each.to),
       route: each.route.map(declared),
+      ...(each.group && { group: declared(each.group) }),
     })),
     invariants: module.invariants.map((each) => ({
       ...mapInvariant(each, map),
@@ -161,7 +162,7 @@ export function renameExpression(of: Expression, renaming: Renaming): Expression
   });
 }
 
-function renameType(type: Type, renaming: Renaming): Type {
+export function renameType(type: Type, renaming: Renaming): Type {
   switch (type.kind) {
     case 'id':
       return { ...type, role: renaming.name(type.role) };

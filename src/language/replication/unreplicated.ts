@@ -1,5 +1,5 @@
 /**
- * Lets a role that has state and no log move with the replicated roles of its program.
+ * Lets a role that has state and no log move between groups.
  *
  * Each member is a bucket of its own. It obeys the same orders as a group, and its disk stands for the log.
  */
@@ -10,6 +10,7 @@ import type { Clause } from '../ir/clause.ts';
 import { int } from '../ir/expression.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { channelNamed, onceChannels } from '../ir/schema.ts';
+import { membersOf } from '../ir/size.ts';
 import { lowerDefaults } from './aggregates.ts';
 import { type BucketOptions, Buckets } from './buckets.ts';
 import type { Expansion, Module } from './expansion.ts';
@@ -62,10 +63,12 @@ export function addMemberBuckets(
   const buckets = new Buckets(expansion, { ...options, isByMember: true });
   for (const channel of buckets.acknowledgements) sendAfterFlush(expansion, name, channel);
   const all = buckets.inspect({ ports: { entry: name } });
-  for (let lo = all.lo; lo < all.hi; lo++) {
+  const last = all.lo + membersOf(expansion.program, name) - 1;
+  for (let lo = all.lo; lo <= last; lo++) {
+    const hi = lo === last ? all.hi : lo + 1;
     const tables = all.tables.map((each) => ({ ...each, bucket: each.bucket && int(lo) }));
     const inputs = Object.fromEntries(Object.keys(all.inputs).map((input) => [input, int(lo)]));
-    expansion.movable.push({ ...all, member: lo - all.lo, lo, hi: lo + 1, tables, inputs });
+    expansion.movable.push({ ...all, member: lo - all.lo, lo, hi, tables, inputs });
   }
 }
 

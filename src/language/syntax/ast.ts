@@ -146,6 +146,7 @@ export interface ChannelItem {
   readonly dependencies: readonly SurfaceDependency[];
   /** The expressions of `by (..)`, or empty if there is none. */
   readonly route: readonly Expression[];
+  readonly group: Expression | undefined;
   readonly method?: Method;
   readonly span: Span;
 }

@@ -146,17 +146,20 @@ function itemPieces(item: PlainItem): Pieces {
     .with({ kind: 'lattice' }, ({ name, parameters, merge }) =>
       latticePieces(name.text, parameters.map(columnText), merge),
     )
-    .with({ kind: 'channel' }, ({ name, columns, from, to, flags, dependencies, route, method }) =>
-      channelPieces({
-        name: name.text,
-        columns: columns.map(columnText),
-        from: from.text,
-        to: to.text,
-        flags: flags.map((flag) => flag.name),
-        dependencies: dependencies.map(dependencyText),
-        route,
-        method,
-      }),
+    .with(
+      { kind: 'channel' },
+      ({ name, columns, from, to, flags, dependencies, route, group, method }) =>
+        channelPieces({
+          name: name.text,
+          columns: columns.map(columnText),
+          from: from.text,
+          to: to.text,
+          flags: flags.map((flag) => flag.name),
+          dependencies: dependencies.map(dependencyText),
+          route,
+          group,
+          method,
+        }),
     )
     .with({ kind: 'invariant' }, { kind: 'lemma' }, ({ kind, name, ...implication }) =>
       implicationPieces(kind, { ...implication, name: name.text }),

@@ -7,17 +7,17 @@ import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
 import { parameterValues, withParameters } from '../ir/constant.ts';
 import type { Design } from '../ir/design.ts';
-import { designOf } from '../ir/design.ts';
+import { designOf, hasBatchers } from '../ir/design.ts';
 import { codePlacesIn } from '../ir/method.ts';
 import { namesIn } from '../ir/names.ts';
 import type { Program } from '../ir/program.ts';
-import { roleNamed, visibleIn } from '../ir/schema.ts';
+import { channelNamed, roleNamed, visibleIn } from '../ir/schema.ts';
 import type { SourceTypes } from '../ir/type.ts';
 import { validateProgram } from '../ir/validate.ts';
-import type { Bucketing } from '../replication/buckets.ts';
 import { contractProgram } from '../replication/contract.ts';
-import { type Expanded, expand, type Library } from '../replication/expand.ts';
+import { type Expanded, expand, type Library, type TemplateName } from '../replication/expand.ts';
 import type { Module } from '../replication/expansion.ts';
+import { bucketsOf } from '../replication/movable.ts';
 import type { Log } from '../replication/ports.ts';
 import { whyRepliesStray } from '../replication/stray-replies.ts';
 import type { LogItem } from './ast.ts';
@@ -38,6 +38,8 @@ export interface LoadOptions {
   readonly set?: Readonly<Record<string, number>>;
   /** Supplies the imported files that the text does not include yet. */
   readonly readImport?: ImportReader;
+  /** Templates to link although no declaration asks for them. */
+  readonly templates?: readonly TemplateName[];
 }
 
 /** A program without errors, with its source and warnings. */
@@ -61,15 +63,17 @@ export interface Checked {
   /** The spans of the elements of `written`. */
   readonly writtenSpans: ProgramSpans;
   readonly types: SourceTypes;
+  /** The written program with its records and enums, and the types of its undeclared relations. */
+  readonly typed: Program;
   readonly warnings: readonly Diagnostic[];
 }
 
 /** Loads a program. If there is any error, returns all errors and warnings in source order. */
 export function loadProgram(
   main: Source,
-  { set = {}, readImport = noImports }: LoadOptions = {},
+  { set = {}, readImport = noImports, templates }: LoadOptions = {},
 ): Result<Checked, readonly Diagnostic[]> {
-  const linked = parseWithImports(main, readImport);
+  const linked = parseWithImports(main, readImport, templates);
   if (linked.errors.length > 0) return err(inSourceOrder(linked.errors));
   return checkLinked(linked, set).loaded;
 }
@@ -128,7 +132,7 @@ export function checkLinked(
   const warnings = inLinkedText(inSourceOrder(shown), source);
   const known = { scope: main.scope, typed: main.typed, logs };
   if (hasErrors(warnings) || linked.errors.length > 0) return { ...known, loaded: err(warnings) };
-  const common = { library, declaredLogs, source, types: main.types, warnings };
+  const common = { library, declaredLogs, source, types: main.types, typed: main.typed, warnings };
   if (alone !== undefined) return { ...known, loaded: ok(contractOf(common, alone)) };
   if (written === null) return { ...known, loaded: err(warnings) };
   const codePlaces = codePlacesIn(source.text);
@@ -164,7 +168,7 @@ export function contractOf(
 }
 
 /** A program whose replicated roles are expanded by a design. */
-export type Designed = Checked & Pick<Expanded, 'services'>;
+export type Designed = Checked & Pick<Expanded, 'services' | 'movable'>;
 
 /** Returns the expansion of a design with the numbers of batchers and groups that `plan` has. */
 export function withCountsOf(plan: Program, { program, services }: Designed): Program {
@@ -173,47 +177,51 @@ export function withCountsOf(plan: Program, { program, services }: Designed): Pr
   return withParameters(program, Object.fromEntries(counts));
 }
 
-/** Expands a loaded program again, by a design. Returns the reason if the design does not fit it. */
-export function withDesign(checked: Checked, design: Design): Result<Designed, string> {
-  const { written, library, writtenSpans } = checked;
-  const plain = Object.keys(design).find((name) => roleNamed(written, name)?.log === undefined);
-  if (plain !== undefined) return err(`\`${plain}\` is not a replicated role`);
-  const hidden = written.functions.find(({ name }) => builtinsOfBatching.includes(name));
-  if (hidden !== undefined) {
-    return err(`the function \`${hidden.name}\` hides the built-in one, which batching needs`);
-  }
-  for (const role of written.roles) {
-    const keys = designOf(design, role.name)?.keys;
-    if (keys == null) continue;
-    // The certificate checks the keys on the written role, so none may route a generated name.
-    const unknown = Object.keys(keys).find((name) => !visibleIn(written, role).get(name));
-    if (unknown !== undefined) return err(`\`${role.name}\` does not read \`${unknown}\``);
-    const stray = whyRepliesStray(written, role, keys);
-    if (stray !== null) return err(stray);
-  }
-  const expanded = expand(written, library, { replicates: true, design });
-  const { services } = expanded;
-  const unrouted = services.find(({ routes }) => [...routes.values()].includes(null));
-  if (unrouted !== undefined) {
-    return err(`\`${unrouted.role}\` needs a generated delay, whose expiry has no key`);
-  }
-  const program = { ...expanded.program, name: checked.program.name, written };
-  validateProgram(program);
-  const spans = spansAfter(expanded, writtenSpans);
-  return ok({ ...checked, program, services, spans });
-}
-
-/** Expands the program of one group of a managed deployment. The library needs `bucketTemplates`. */
-export function withBuckets(
+/**
+ * Expands a loaded program again, by a design. Returns the reason if the design does not fit it. Only
+ * the directory has other `buckets` than the default.
+ */
+export function withDesign(
   checked: Checked,
   design: Design,
-  buckets: ReadonlyMap<string, Bucketing>,
-): Designed & Pick<Expanded, 'movable'> {
+  buckets: ReturnType<typeof bucketsOf> = bucketsOf(checked.written, design),
+): Result<Designed, string> {
   const { written, library, writtenSpans } = checked;
-  const expanded = expand(written, library, { replicates: true, design, buckets });
+  const misfit = whyDesignMisfits(written, design);
+  if (misfit !== null) return err(misfit);
+  const movable = buckets.kind === 'ok' && { buckets: buckets.value };
+  const expanded = expand(written, library, { replicates: true, design, ...movable });
+  for (const [channel, relation] of expanded.expiries) {
+    const role = defined(channelNamed(expanded.program, channel), 'it was added').from;
+    const keys = designOf(design, role)?.keys;
+    if (keys != null && !Object.hasOwn(keys, relation)) {
+      return err(`\`${role}\` needs a generated delay, whose expiry has no key`);
+    }
+  }
   const program = { ...expanded.program, name: checked.program.name, written };
   validateProgram(program);
-  return { ...checked, ...expanded, program, spans: spansAfter(expanded, writtenSpans) };
+  const parts = { services: expanded.services, movable: expanded.movable };
+  return ok({ ...checked, ...parts, program, spans: spansAfter(expanded, writtenSpans) });
+}
+
+function whyDesignMisfits(written: Program, design: Design): string | null {
+  const hidden = written.functions.find(({ name }) => builtinsOfBatching.includes(name));
+  for (const [name, service] of Object.entries(design)) {
+    const role = roleNamed(written, name);
+    if (role?.log === undefined) return `\`${name}\` is not a replicated role`;
+    if (hidden !== undefined && hasBatchers(service)) {
+      return `the function \`${hidden.name}\` hides the built-in one, which batching needs`;
+    }
+    const { keys, hasGroups } = service;
+    if (keys === null && hasGroups) return `\`${name}\` has groups, but no keys`;
+    if (keys === null) continue;
+    // The certificate checks the keys on the written role, so none may route a generated name.
+    const unknown = Object.keys(keys).find((each) => !visibleIn(written, role).get(each));
+    if (unknown !== undefined) return `\`${name}\` does not read \`${unknown}\``;
+    const stray = whyRepliesStray(written, role, keys);
+    if (stray !== null) return stray;
+  }
+  return null;
 }
 
 const builtinsOfBatching = ['pack', 'unpack', 'single', 'slice'];

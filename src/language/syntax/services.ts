@@ -2,6 +2,7 @@
 
 import { withFile } from '../../base/linked-source.ts';
 import type { Source, Span } from '../../base/source.ts';
+import { bucketTemplates } from '../replication/buckets.ts';
 import type { TemplateName } from '../replication/expand.ts';
 import type { Item, ReplicateItem } from './ast.ts';
 import { replicateText } from './format.ts';
@@ -62,8 +63,8 @@ export function templatesFor(items: readonly Item[]): ReadonlyMap<TemplateName, 
   if (once !== undefined) templates.set('sessions', once.span);
   const [log] = logRequests(items);
   if (log !== undefined) {
-    for (const name of ['replica', 'delays', 'loopback', 'undo', 'batched'] as const)
-      templates.set(name, log.span);
+    const names = ['replica', 'delays', 'loopback', 'undo', 'batched', ...bucketTemplates] as const;
+    for (const name of names) templates.set(name, log.span);
     const hasJavaScript = items.some((item) => item.kind === 'function' && item.code != null);
     if (hasJavaScript) templates.set('audit', log.span);
   }

@@ -6,6 +6,7 @@
 import { at } from '../../base/assert.ts';
 import { compareNumbers, sorted, sortedBy } from '../../base/order.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
+import { machinesOf } from '../../language/ir/size.ts';
 import type { Objective } from '../../language/plan/document.ts';
 import { baselineOf } from './baseline.ts';
 import { type PlanForest, secondCheapestForest } from './cheapest-plan.ts';
@@ -199,8 +200,16 @@ function* rankPlans(problem: Problem): TimeSliced<Ranking> {
   // Of the plans with the fewest machines, only the fastest is not dominated.
   const fewest = cheapestPlan(tables, period)?.machines;
   const fastest = fewest === undefined ? null : fastestWithin(sweep(tables, fewest), fewest);
-  const ranked = cheapestAt(tables, Math.min(period, fastest?.period ?? period), cap);
-  return { ranked, optimal: true };
+  const shortest = Math.min(period, fastest?.period ?? period);
+  const slowest = Math.min(
+    period,
+    shortest * (1 + toleranceOf(request.model, request.machinesMax)),
+  );
+  const ranked = withFewestNodes(cheapestAt(tables, shortest, cap), tables, slowest);
+  const fitsUnchanged = target === null && originalForest(at(tables, 0)).machines <= cap;
+  if (ranked.length > 0 || !fitsUnchanged) return { ranked, optimal: true };
+  // Buckets take some of the original's throughput, which no allowed rewrite may win back.
+  return { ranked: rankByThroughput(problem), optimal: true };
 }
 
 /**
@@ -233,7 +242,29 @@ function rankByThroughput({
   const larger = keepsOriginal ? nearBest : best;
   const [first, second] = cheapestAt(tables, chosen.period, machinesMax);
   const next = chosen.machines < larger.machines ? larger : second;
-  return [first, next].filter((forest) => forest !== undefined);
+  const ranked = [first, next].filter((forest) => forest !== undefined);
+  const slowest = Math.min(best.period * margin, chosen.period <= original ? original : Infinity);
+  return withFewestNodes(ranked, tables, slowest);
+}
+
+/**
+ * More groups on the same hosts are packed more evenly, but have smaller batches and more timers. So a
+ * plan with fewer nodes goes first, if it needs no more machines and meets the period `slowest`.
+ */
+function withFewestNodes(
+  ranked: readonly PlanForest[],
+  tables: readonly PlanTable[],
+  slowest: number,
+): readonly PlanForest[] {
+  const [first] = ranked;
+  if (first?.shared === undefined) return ranked;
+  const nodesOf = (forest: PlanForest): number =>
+    forest.shared ? machinesOf(forest.table.searched.base) : forest.machines;
+  const others = cheapestOfEach(tables, slowest).filter(
+    (each) => each.machines <= first.machines && nodesOf(each) < nodesOf(first),
+  );
+  const [simplest] = sortedBy(others, nodesOf);
+  return simplest === undefined ? ranked : [simplest, first];
 }
 
 /** Returns the two cheapest plans for a period, as far as they fit under the cap. */

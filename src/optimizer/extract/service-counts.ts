@@ -3,7 +3,7 @@
  *
  * Both are parameters of the program, and do not change its clauses. A table for other numbers is
  * therefore the profiled table with scaled loads. Services share no role, so for a given period each
- * one gets its own cheapest numbers.
+ * one gets its own cheapest numbers. Its groups come before its batchers in the list of counts.
  */
 
 import { at, defined } from '../../base/assert.ts';
@@ -18,22 +18,34 @@ import { leavesOf, type PlanTable, periodOf, type RoleTable } from './plan-table
 /** Returns the cheapest numbers with which every node meets `period`, or null if there are none. */
 export function cheapestCounts(table: PlanTable, period: number): Counts | null {
   const counts: Record<string, number> = {};
+  let { roles } = table;
   for (const count of table.counts) {
-    const value = cheapestValue(rolesOf(table, count), count, period);
-    if (value === null) return null;
-    counts[count.parameter] = value;
+    const counted = roles.filter((role) => isCounted(table, role, count));
+    const best = cheapestValue(counted, count, period, table.counts);
+    if (best === null) return null;
+    counts[count.parameter] = best.value;
+    roles = roles.map((role) => (counted.includes(role) ? scaled(role, count, best.value) : role));
   }
   return counts;
 }
 
 /** More copies need fewer cuts each, so the search goes on until even uncut copies cost more. */
-function cheapestValue(roles: readonly RoleTable[], count: Count, period: number): number | null {
+function cheapestValue(
+  roles: readonly RoleTable[],
+  count: Count,
+  period: number,
+  all: readonly Count[],
+): { readonly value: number; readonly machines: number } | null {
+  // For any number of groups, each gets the cheapest number of batchers.
+  const machinesOf = (role: RoleTable, within: number): number => {
+    const own = all.find((each) => each !== count && each.role === role.role);
+    const best = own
+      ? cheapestValue([role], own, within, [])
+      : bestOfRole(role, within, 1)[0]?.cost;
+    return best?.machines ?? Infinity;
+  };
   const machinesAt = (value: number, within: number): number =>
-    sum(
-      roles.map(
-        (role) => bestOfRole(scaled(role, count, value), within, 1)[0]?.cost.machines ?? Infinity,
-      ),
-    );
+    sum(roles.map((role) => machinesOf(scaled(role, count, value), within)));
   if (machinesAt(processesMax, period) === Infinity) return null;
   let enough = processesMax;
   for (let tooFew = count.min - 1; enough - tooFew > 1; ) {
@@ -47,19 +59,20 @@ function cheapestValue(roles: readonly RoleTable[], count: Count, period: number
     const machines = machinesAt(value, period);
     if (machines < best.machines) best = { value, machines };
   }
-  return best.value;
+  return best;
 }
 
 /** Returns the periods at which some component or count of the table needs another process. */
 export function breakpointsOf(table: PlanTable, machinesMax: number): readonly number[] {
-  const counted = table.counts.flatMap((count) => rolesOf(table, count));
-  const roles = table.roles.filter((role) => !counted.includes(role));
+  const copiesOf = (role: RoleTable, count: Count): readonly RoleTable[] => {
+    const perCopy = at(bestOfRole(role, Infinity, 1), 0).cost.machines / count.min;
+    const most = Math.floor(Math.min(processesMax, Math.max(count.min, machinesMax / perCopy)));
+    const values = Array.from({ length: most - count.min + 1 }, (_, index) => count.min + index);
+    return values.map((value) => scaled(role, count, value));
+  };
+  let { roles } = table;
   for (const count of table.counts) {
-    for (const role of rolesOf(table, count)) {
-      const perCopy = at(bestOfRole(role, Infinity, 1), 0).cost.machines / count.min;
-      const most = Math.min(processesMax, Math.max(count.min, machinesMax / perCopy));
-      for (let value = count.min; value <= most; value++) roles.push(scaled(role, count, value));
-    }
+    roles = roles.flatMap((role) => (isCounted(table, role, count) ? copiesOf(role, count) : role));
   }
   return leavesOf({ roles }).flatMap((leaf) => {
     const affordable = Math.floor(machinesMax / leaf.machines);
@@ -72,27 +85,29 @@ export function breakpointsOf(table: PlanTable, machinesMax: number): readonly n
 export function withCounts(table: PlanTable, counts: Counts): PlanTable {
   if (table.counts.length === 0) return table;
   const valueFor = ({ parameter, min }: Count): number => counts[parameter] ?? min;
-  const roles = table.roles.map((role) => {
-    const count = table.counts.find((each) => rolesOf(table, each).includes(role));
-    return count === undefined ? role : scaled(role, count, valueFor(count));
-  });
+  const roles = table.roles.map((role) =>
+    table.counts
+      .filter((count) => isCounted(table, role, count))
+      .reduce((each, count) => scaled(each, count, valueFor(count)), role),
+  );
   const chosen = Object.fromEntries(table.counts.map((each) => [each.parameter, valueFor(each)]));
   const searched = { ...table.searched, base: withParameters(table.searched.base, chosen) };
   return { ...table, searched, roles, counts: [], chosen };
 }
 
-function rolesOf({ roles, searched }: PlanTable, count: Count): readonly RoleTable[] {
-  return roles.filter(({ role }) =>
-    count.role === null ? familyOf(searched.base, role) === count.parameter : role === count.role,
-  );
+function isCounted({ searched }: PlanTable, { role }: RoleTable, count: Count): boolean {
+  return count.role === null
+    ? familyOf(searched.base, role) === count.parameter
+    : role === count.role;
 }
 
-const scaledRoles = memoized((_: RoleTable) => new Map<number, RoleTable>());
+const scaledRoles = memoized((_: RoleTable) => new Map<string, RoleTable>());
 
-function scaled(role: RoleTable, { min, shareOf }: Count, value: number): RoleTable {
+function scaled(role: RoleTable, { parameter, min, shareOf }: Count, value: number): RoleTable {
   if (value === min) return role;
   const known = scaledRoles(role);
-  if (!known.has(value)) {
+  const key = `${parameter} ${value}`;
+  if (!known.has(key)) {
     const share = shareOf(value) / shareOf(min);
     const classes = role.classes.map(({ id, nodes }) => ({
       id,
@@ -103,7 +118,7 @@ function scaled(role: RoleTable, { min, shareOf }: Count, value: number): RoleTa
         return { ...node, picoseconds, messages, machines: (node.machines / min) * value };
       }),
     }));
-    known.set(value, { ...role, classes });
+    known.set(key, { ...role, classes });
   }
-  return defined(known.get(value), 'it was just added');
+  return defined(known.get(key), 'it was just added');
 }

@@ -3,7 +3,9 @@
  * partitions. A key with few values or one very frequent value leaves most work on one partition.
  */
 
+import { at } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
+import { bucketCount, groupOfBucket } from '../../language/ir/buckets.ts';
 import type { KeyDistribution } from '../../language/plan/load-profile.ts';
 import type { Policy } from '../rewrite/language.ts';
 import type { ComponentLoad } from './component-load.ts';
@@ -72,4 +74,26 @@ function columnShare(column: KeyDistribution, processes: number): number {
   if (heaviest * distinct >= hotFactor) return heaviest + (1 - heaviest) / processes;
   if (distinct > 1 && late * 3 >= distinct) return 1 / Math.min(processes, population);
   return Math.max(Math.ceil(distinct / processes) / distinct, heaviest);
+}
+
+/**
+ * Returns the busiest group's share as a function of their number. `buckets` has the commands of each
+ * bucket, because few keys need not spread evenly over them.
+ */
+export function busiestGroupShare(buckets: ReadonlyMap<number, number>): (count: number) => number {
+  const total = sum([...buckets.values()]);
+  // Keys that reach most buckets are taken as uniform, so that the error of the sample does not count.
+  const isSpread = buckets.size === 0 || buckets.size > bucketCount / 2;
+  const shares: number[] = [];
+  for (let count = 1; count <= bucketCount; count++) {
+    const loads = new Array<number>(count).fill(0);
+    for (const [bucket, commands] of buckets) {
+      const group = groupOfBucket(bucket, count);
+      loads[group] = at(loads, group) + commands;
+    }
+    const even = Math.ceil(bucketCount / count) / bucketCount;
+    // A plan never has more groups than it needs, so a count that is worse than a smaller one is not chosen.
+    shares.push(Math.min(shares.at(-1) ?? 1, isSpread ? even : Math.max(...loads) / total));
+  }
+  return (count) => at(shares, Math.min(count, bucketCount) - 1);
 }

@@ -4,7 +4,7 @@
  *
  * ```
  * program  program(service...)
- * service  replicated(log, role) | partitioned<keys>(log, role)
+ * service  replicated(log, role) | bucketed<keys>(log, role) | partitioned<keys>(log, role)
  * log      log<name> | batched<name> | marked<reads>(log)
  * role     role<name> | keyed<keys>(role)       the role, with keys by which it can be partitioned
  *          | reading<reads>(role)               the role, with requests that change no state
@@ -62,6 +62,7 @@ export interface ServiceTerm {
   readonly role: string;
   readonly isBatched: boolean;
   readonly keys: Keys | null;
+  readonly hasGroups: boolean;
   readonly reads: readonly string[] | null;
   /** The e-nodes of the service and of its log. */
   readonly nodes: readonly NodeId[];
@@ -132,13 +133,21 @@ function operatorOf({ rewrite: { left, right } }: ServiceRule): string {
 function termsOf(egraph: EGraph<ServicePayload>, id: ClassId, role: string): ServiceTerm[] {
   const oldestFirst = (of: ClassId) => egraph.nodesOf(of).toSorted((a, b) => a - b);
   return oldestFirst(id).flatMap((service) => {
-    const { payload, children } = egraph.node(service);
+    const { op: outer, payload, children } = egraph.node(service);
+    const hasGroups = outer === 'partitioned';
     const keys = typeof payload === 'object' && !isNames(payload) ? payload : null;
     return oldestFirst(at(children, 0)).map((log): ServiceTerm => {
       const { op, payload: names, children: inner } = egraph.node(log);
       const batched = inner.flatMap((each) => oldestFirst(each).slice(-1));
       const reads = isNames(names) ? names : null;
-      return { role, isBatched: op !== 'log', keys, reads, nodes: [service, log, ...batched] };
+      return {
+        role,
+        isBatched: op !== 'log',
+        keys,
+        hasGroups,
+        reads,
+        nodes: [service, log, ...batched],
+      };
     });
   });
 }
@@ -186,7 +195,9 @@ async function findKeys(
   options: Pick<SaturateOptions, 'solver' | 'limits' | 'signal'>,
 ) {
   const examples = { fires: [], rejects: [] };
-  const finders = rules.flatMap(({ name, cites, theorem, keys }): RefinementRule[] =>
+  // Of the rules that need the same keys, the last one names the search.
+  const distinct = [...new Map(rules.map((rule) => [rule.keys, rule])).values()];
+  const finders = distinct.flatMap(({ name, cites, theorem, keys }): RefinementRule[] =>
     keys
       ? [{ kind: 'refinement', name, cites, theorem, examples, keepsBatches: true, ...keys }]
       : [],

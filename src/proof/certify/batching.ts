@@ -14,8 +14,8 @@ import { uninterpreted } from '../prove/encode/sorts.ts';
 import * as smt from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import { boolSort, intSort } from '../smt/sort.ts';
-import { columnFunction, derivedBy, messageSorts, type Source } from './clause.ts';
-import { all, allIntegers, type Fact, type FactSet, hasSorts, some, someInteger } from './logic.ts';
+import { derivedBy, messageSorts, type Source } from './clause.ts';
+import { all, allIntegers, type Fact, type FactSet, some, someInteger } from './logic.ts';
 import type { Proof, Statement } from './proof.ts';
 import { isRead } from './reads.ts';
 import { arbitraryTick, clausesOf, evaluateOn, relationNamed, type Tick, union } from './tick.ts';
@@ -23,7 +23,7 @@ import { arbitraryTick, clausesOf, evaluateOn, relationNamed, type Tick, union }
 const { and, equal, implies, not, or } = smt;
 
 export function claimBatching(proof: Proof, program: Program, parts: ServiceParts): void {
-  claimRouting(proof, tickOf(program, parts.batcher), parts);
+  claimQueues(proof, tickOf(program, parts.batcher), parts);
   claimPacking(proof, tickOf(program, parts.batcher, [parts.name('command')]), parts);
   claimProposing(proof, tickOf(program, parts.entry), parts);
   const ports = [parts.name('deliverBatch'), parts.name('skipBatch')];
@@ -76,58 +76,25 @@ function preserved(tick: Tick, invariant: Invariant) {
 
 const column = (index: number): Expression => variable(`v${index}`);
 
-/** A group has one queue, or two if the second one holds its reads. */
-function queuesOf({ reads }: ServiceParts) {
-  const hasMarkers = reads.length > 0;
-  return {
-    groupOf: (queue: Term): Term => (hasMarkers ? smt.div(queue, 2) : queue),
-    holdsReads: (queue: Term): Formula =>
-      hasMarkers ? equal(smt.mod(queue, 2), smt.integer(1)) : smt.falsity,
-  };
-}
+const holdsReads = (queue: Term): Formula => equal(queue, smt.integer(1));
 
-/** Every input becomes a command, and inputs with equal keys go to the same group. */
-function claimRouting(proof: Proof, tick: Tick, service: ServiceParts): void {
-  const { routes, name } = service;
-  const { groupOf, holdsReads } = queuesOf(service);
-  const [, commandSort] = tick.sorts(name('command'));
-  const clauses = clausesOf(tick.role, 'now', name('command'));
-  const goesTo = (channel: string, input: Fact, queue: Term): Formula => {
-    const read = ({ relation }: Source): FactSet =>
-      relation === channel ? (fact) => smt.equalAll(fact, input) : () => smt.falsity;
+/** Every input becomes a command, and the queue of the markers gets only reads. */
+function claimQueues(proof: Proof, tick: Tick, service: ServiceParts): void {
+  const relation = service.name('command');
+  const clauses = clausesOf(tick.role, 'now', relation);
+  const isQueued = (channel: string, input: Fact): Formula => {
+    const read = (source: Source): FactSet =>
+      source.relation === channel ? (fact) => smt.equalAll(fact, input) : () => smt.falsity;
     const derived = clauses.map((clause) => derivedBy(tick, clause, read));
-    return some([defined(commandSort, 'a command')], (command) =>
-      or(derived.map((facts) => facts([queue, ...command]))),
-    );
+    return some(tick.sorts(relation), (command) => or(derived.map((facts) => facts(command))));
   };
-  const keyOf = (channel: string, input: Fact): Fact => {
-    const names = tick.columns(channel).map((each) => each.name);
-    return columnFunction(tick, channel, names, routes.get(channel) ?? []).of(input);
-  };
-  const everyRouted = (channel: string, holds: (key: Fact, group: Term) => Formula): Formula =>
-    all([intSort, ...tick.sorts(channel)], (fact) => {
-      const [queue, input] = [at(fact, 0), fact.slice(1)];
-      return implies(goesTo(channel, input, queue), holds(keyOf(channel, input), groupOf(queue)));
-    });
-  const channels = [...routes.keys()];
-  const parts = channels.flatMap((channel, index) => [
-    {
+  proof.claimAll(
+    { lemma: 'routing', title: 'every input becomes a command' },
+    service.inputs.map((channel) => ({
       title: `every \`${channel}\` becomes a command`,
-      goal: all(tick.sorts(channel), (input) => someInteger((g) => goesTo(channel, input, g))),
-    },
-    ...channels.slice(index).map((other) => ({
-      title: `\`${channel}\` and \`${other}\` go to the same group if their keys are equal`,
-      goal: everyRouted(channel, (key, group) =>
-        everyRouted(other, (otherKey, otherGroup) => {
-          const sorts = key.map(({ sort }) => sort);
-          const isSame = hasSorts(otherKey, sorts) ? smt.equalAll(key, otherKey) : smt.falsity;
-          return implies(isSame, equal(group, otherGroup));
-        }),
-      ),
+      goal: all(tick.sorts(channel), (input) => isQueued(channel, input)),
     })),
-  ]);
-  proof.claimAll({ lemma: 'routing', title: 'commands go to the groups of their keys' }, parts);
-  const relation = name('command');
+  );
   const isMarked = (fact: Fact): Formula =>
     implies(holdsReads(at(fact, 0)), isRead(tick, service, { relation, fact, column: 1 }));
   proof.claim({
@@ -178,23 +145,22 @@ function claimPacking(proof: Proof, tick: Tick, service: ServiceParts): void {
     );
   const staysOrLeaves = (fact: Fact): Formula =>
     or([union(tick.derivations('next', open))(fact), tick.facts(name('closed'))(fact.slice(0, 2))]);
-  const isAddressed = (fact: Fact): Formula => {
-    const { groupOf, holdsReads } = queuesOf(service);
-    const batch = [at(fact, 1), at(fact, 4)];
+  const countsReads = (fact: Fact): Formula => {
+    const batch = [at(fact, 0), at(fact, 3)];
     const [size] = evaluateOn(tick, open, [call('size', call('unpack', column(1)))], batch);
-    const reads = smt.ite(holdsReads(at(fact, 1)), defined(size, 'it was evaluated'), zero);
-    return and([equal(at(fact, 0), groupOf(at(fact, 1))), equal(at(fact, 5), reads)]);
+    const reads = smt.ite(holdsReads(at(fact, 0)), defined(size, 'it was evaluated'), zero);
+    return equal(at(fact, 4), reads);
   };
   const title = 'batches hold the commands that were received';
   proof.claimAll({ lemma: 'packing', title, given }, [
     ...preserved(tick, invariant),
     {
       title: 'a submitted batch holds only commands that were received for its queue',
-      goal: everyMessage(tick, name('submit'), (fact) => isValid(at(fact, 1), at(fact, 4))),
+      goal: everyMessage(tick, name('submit'), (fact) => isValid(at(fact, 0), at(fact, 3))),
     },
     {
-      title: 'a batch goes to the group of its queue, and only a marker has a number of reads',
-      goal: everyMessage(tick, name('submit'), isAddressed),
+      title: 'only a marker has a number of reads',
+      goal: everyMessage(tick, name('submit'), countsReads),
     },
     { title: 'a batch that grows has the new command', goal: everyGrown(hasCommand) },
   ]);
@@ -222,7 +188,7 @@ function claimProposing(proof: Proof, tick: Tick, { name }: ServiceParts): void 
   const [submit, stamped] = [name('submit'), name('stamped')];
   const wasSubmitted = (contents: Fact): Formula =>
     some(tick.sorts(submit), (fact) =>
-      and([tick.facts(submit)(fact), smt.equalAll(fact.slice(4), contents)]),
+      and([tick.facts(submit)(fact), smt.equalAll(fact.slice(3), contents)]),
     );
   proof.claim({
     lemma: 'proposing',

@@ -1,8 +1,8 @@
 /**
  * The argument for a design (docs/explanations/arguments.md#designs): the plan refines the program
  * without replication. The text after the step must be the expansion of the design. Z3 then proves
- * that the sequential role can be partitioned by the keys, and `batching.ts` proves the generated
- * clauses.
+ * that the sequential role can be partitioned by the keys, and `batching.ts` and `buckets.ts` prove the
+ * generated clauses and routes.
  */
 
 import { asSequential, type Design, designOf, routeOf } from '../../language/ir/design.ts';
@@ -21,6 +21,7 @@ import {
 import { findDifferentPart } from '../../language/syntax/round-trip.ts';
 import type { Solver } from '../smt/solver.ts';
 import { claimBatching } from './batching.ts';
+import { claimBuckets, claimGroups } from './buckets.ts';
 import { Proof, type StepCertificate, withoutChecks } from './proof.ts';
 import { claimReadsKeepState } from './reads.ts';
 import { certifyGroups } from './step.ts';
@@ -40,19 +41,27 @@ export async function certifyDesign(
   if (problem !== null) return withoutChecks('failed', problem);
   const proof = new Proof();
   const others: Promise<StepCertificate>[] = [];
-  for (const parts of designed.value.services) {
+  const { services, movable } = designed.value;
+  const keysOf = (role: string): Keys => designOf(design, role)?.keys ?? {};
+  for (const role of movable) claimBuckets(proof, after, role, keysOf(role.name));
+  for (const parts of services) {
     claimBatching(proof, after, parts);
     if (parts.reads.length > 0) claimReadsKeepState(proof, after, parts);
-    const keys = designOf(design, parts.role)?.keys;
-    if (keys == null) continue;
-    proof.assume(`a retry of a request to \`${parts.role}\` repeats the request's key`);
+    if (parts.groups === null) continue;
+    claimGroups(proof, after, parts, keysOf(parts.role));
+    proof.assume(
+      `clients send each request to \`${parts.role}\`, and its retries, to the group of its key`,
+    );
     // Each group has its own sessions, so none hears of a client's requests to the others.
     if (onceChannels(original.written, parts.role).length > 0) {
       proof.assume(
         `no client of \`${parts.role}\` makes up an id, or relies on the order of an abandoned request`,
       );
     }
-    others.push(certifyKeys(original.written, parts.role, keys, solver, signal));
+  }
+  // One group needs its keys too, because a move may give its buckets to several.
+  for (const [role, { keys }] of Object.entries(design)) {
+    if (keys !== null) others.push(certifyKeys(original.written, role, keys, solver, signal));
   }
   return combined(await Promise.all([proof.discharge('design', solver, signal), ...others]));
 }

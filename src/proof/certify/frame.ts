@@ -49,12 +49,12 @@ export function checkFrame(step: Step, accounted: Accounted): void {
       return [channel?.from, channel?.to].map((end) => roleNamed(program, end ?? ''));
     });
     demand(!ends.some((end) => end?.external), `clients would see the change to \`${name}\``);
-    // The arguments know nothing of groups, so none may change the column that selects one.
+    // The arguments know nothing of groups, so none may change a channel that selects one.
     const selectsGroup = [before, after].some((program) => {
       const channel = channelNamed(program, name);
       return channel !== undefined && entersFamily(program, channel);
     });
-    covered(!selectsGroup, `the step changes \`${name}\`, whose first column selects a group`);
+    covered(!selectsGroup, `the step changes \`${name}\`, which selects a group`);
   }
 }
 
@@ -223,6 +223,7 @@ function checkChannel(step: Step, name: string, accounted: Accounted): void {
     receiver !== undefined && imagesOf(step, receiver).some((image) => image.name === kept.to),
     `\`${name}\` has another receiver`,
   );
+  demand(groupKeyText(old) === groupKeyText(kept), `the group of \`${name}\` changed`);
   const isSameRoute = routeOf(before, old) === routeOf(after, kept);
   demand(isSameRoute || accounted.partitioned === kept.to, `the route of \`${name}\` changed`);
   if (roleNamed(before, old.from)?.external !== true) return;
@@ -243,4 +244,8 @@ function flagsOf({ flags }: Channel): string {
 function routeOf(program: Program, { route, columns, to }: Channel): string {
   if (partitionsOf(program, to) === 1) return '';
   return JSON.stringify([route, columns.map(({ name }) => name)]);
+}
+
+function groupKeyText({ group, columns }: Channel): string {
+  return group === undefined ? '' : JSON.stringify([group, columns.map(({ name }) => name)]);
 }

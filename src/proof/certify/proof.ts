@@ -241,7 +241,15 @@ export class Proof {
     const hypotheses = [...stated, ...axioms].map(
       ({ text, formula }, index): Hypothesis => ({ name: `${index}`, text, formula }),
     );
-    return obligation({ rule, lemma, title, hypotheses, goal, show: [] });
+    return obligation({
+      hidesTuples: true,
+      rule,
+      lemma,
+      title,
+      hypotheses,
+      goal,
+      show: [],
+    });
   }
 
   /** Returns the axioms of the symbols that the formulas mention, directly or through axioms. */

@@ -27,17 +27,19 @@ export const shippedRecords: readonly ProofRecord[] = [
   { f: 0, acceptors: 1, phase2: 1, phase1: 1 },
   { f: 2, acceptors: 5, phase2: 3, phase1: 3 },
   { f: 1, acceptors: 5, phase2: 2, phase1: 4 },
-].map((sizes) => ({
-  text: paxosText,
-  parameters: { ...sizes, checkMs: 200, beatMs: 60, remindMs: 100 },
-}));
+].map((parameters) => ({ text: paxosText, parameters }));
 
-/** Returns the record that a proof of this log has. */
+/** Returns the record that a proof of this log has. A proof holds for any periods of the timers. */
 export function recordOf({ program, entry, host, ports }: Log): ProofRecord {
   const text = printProgram({ ...program, parameters: [] });
+  const roles = program.roles.map((role) => ({ ...role, timers: [] }));
+  const untimed = printProgram({ ...program, parameters: [], roles });
+  const isOnlyPeriod = (name: string): boolean =>
+    text.split(/\W+/).includes(name) && !untimed.split(/\W+/).includes(name);
+  const values = [...parameterValues(program)].filter(([name]) => !isOnlyPeriod(name));
   return {
     text: sha256(canonicalJson([text, entry, host, [...ports]])),
-    parameters: Object.fromEntries(parameterValues(program)),
+    parameters: Object.fromEntries(values),
   };
 }
 

@@ -47,6 +47,11 @@ export type ObligationParts = Omit<
   'id' | 'declarations' | 'instantiates' | 'statement'
 > & {
   readonly instantiates?: boolean;
+  /**
+   * Makes each tuple that no term constructs or takes apart an uninterpreted sort. A proof then holds
+   * for any such values, so that about a log does not depend on the shape of its payload.
+   */
+  readonly hidesTuples?: boolean;
 };
 
 /** Builds an obligation, with its declarations, text and id. Hypotheses need distinct names. */
@@ -54,11 +59,13 @@ export function obligation(parts: ObligationParts): Obligation {
   const names = new Set(parts.hypotheses.map((hypothesis) => hypothesis.name));
   invariant(names.size === parts.hypotheses.length, 'hypotheses have distinct names');
   const { instantiates = false } = parts;
-  const declarations = collectDeclarations([
+  const found = collectDeclarations([
     ...parts.hypotheses.map((hypothesis) => hypothesis.formula),
     parts.goal,
     ...parts.show.map((shown) => shown.term),
   ]);
+  const all = found.datatypes.map(({ name }) => name);
+  const declarations = parts.hidesTuples ? found : { ...found, opened: all };
   const statement = printStatement(declarations, parts.hypotheses, parts.goal);
   const id = `sha256:${sha256(canonicalText(statement))}`;
   return { ...parts, id, declarations, instantiates, statement };

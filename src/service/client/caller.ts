@@ -247,11 +247,13 @@ export class Caller {
     const send = (client: number, id: number): boolean => {
       const { ack } = at(this.#options.sessions, session);
       if (ack === undefined) return true;
-      const members = ack.channel.receivers.length;
-      return ack.channel.receivers.some((_, skipped) => {
-        const node = ack.nodeOf((ack.preferred.member + skipped) % members, 0);
-        return this.#connections.sendTo(node, ack.codec, [client, id]);
-      });
+      const { receivers } = ack.channel;
+      const reaches = (group: number): boolean =>
+        receivers.some((_, skipped) => {
+          const node = ack.nodeOf((ack.preferred.member + skipped) % receivers.length, group);
+          return this.#connections.sendTo(node, ack.codec, [client, id]);
+        });
+      return [...at(receivers, 0).keys()].map(reaches).includes(true);
     };
     const receipts = new Receipts({ clock: this.#clock, send, retries: () => this.retries });
     this.#receipts.set(session, receipts);

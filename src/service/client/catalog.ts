@@ -45,6 +45,14 @@ export interface Upgrade {
   readonly kept?: Readonly<Record<number, readonly string[]>>;
 }
 
+/** Where the nodes of a group run. */
+export interface GroupHosts {
+  /** The number of each node's host, by node index. */
+  readonly colocation: readonly number[];
+  /** Whose hosts these are: those of all groups, its own, or those of the group with this number. */
+  readonly pool: 'shared' | 'own' | number;
+}
+
 /** The members, log and program of a group never change. Its number is never used again. */
 export interface Group {
   readonly id: number;
@@ -53,6 +61,7 @@ export interface Group {
   readonly state: 'active' | 'retiring' | 'restoring';
   readonly release: FileName;
   readonly interface: FileName;
+  readonly hosts: GroupHosts;
   readonly address?: GroupAddress;
   readonly upgrade?: Upgrade | undefined;
 }

@@ -1,6 +1,6 @@
 import { clientFacingNodes, type Topology, wireTopology } from '../../engine/exec/topology.ts';
 import { isOperator, type MovableRole } from '../../language/ir/buckets.ts';
-import { type Atom, presentAtoms } from '../../language/ir/clause.ts';
+import type { Atom } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
 import {
   type Expression,
@@ -9,9 +9,14 @@ import {
   subexpressions,
   variablesOf,
 } from '../../language/ir/expression.ts';
-import { expressionsOf } from '../../language/ir/pattern.ts';
 import type { Channel, HistoryOperation, Program } from '../../language/ir/program.ts';
-import { baseRole, channelNamed, roleNamed } from '../../language/ir/schema.ts';
+import {
+  baseRole,
+  channelNamed,
+  clientRoles,
+  roleNamed,
+  selectorsOf,
+} from '../../language/ir/schema.ts';
 import { type SessionChannels, sessionOf, sessionRetryMs } from '../../language/ir/sessions.ts';
 import { type Column, latticeType, type SourceTypes, type Type } from '../../language/ir/type.ts';
 import { elementOf } from '../../language/ir/typing.ts';
@@ -37,7 +42,7 @@ import {
 /**
  * With the `source` types of the original program, records have field
  * names and variants have names. Without them, they are tuples and integers. `movable` are the
- * roles of a group, whose buckets clients must compute.
+ * roles of a managed group, whose buckets clients must compute. Only it serves the operator.
  */
 export function describeService(
   program: Program,
@@ -47,14 +52,17 @@ export function describeService(
   const buckets = new Map(movable.flatMap(({ inputs }) => Object.entries(inputs)));
   const topology = wireTopology(program, {});
   const isExternal = (role: string): boolean => roleNamed(program, role)?.external === true;
+  const served =
+    movable.length > 0 ? program.roles.filter(({ external }) => external) : clientRoles(program);
+  const isServed = (role: string): boolean => served.some(({ name }) => name === role);
   const channelOf = (channel: Channel, role: string): ServiceChannel => ({
     name: channel.name,
     tag: CHANNEL_0 + program.channels.indexOf(channel),
     role,
     columns: fieldsOf(source?.channels.get(channel.name) ?? channel.columns, topology, source),
   });
-  const outputs = program.channels.filter(({ from, to }) => isExternal(to) && !isExternal(from));
-  const inputs = program.channels.filter(({ from, to }) => isExternal(from) && !isExternal(to));
+  const outputs = program.channels.filter(({ from, to }) => isServed(to) && !isExternal(from));
+  const inputs = program.channels.filter(({ from, to }) => isServed(from) && !isExternal(to));
   const sessions = inputs.flatMap((channel) => {
     const session = sessionOf(program, channel);
     return session?.open === channel ? [session] : [];
@@ -71,10 +79,8 @@ export function describeService(
     const request = { ...describe(channel, outputs.filter(isOwn)), ...(method && { method }) };
     const session = sessions.findIndex(({ error }) => mayReject(program, request, error));
     if (session === -1) return request;
-    const bucketColumns = variablesOf(buckets.get(channel.name) ?? int(0));
-    const isGroupedByClient =
-      selectsGroupByClient(program, channel) ||
-      bucketColumns.includes(channel.columns[0]?.name ?? '');
+    const keyColumns = variablesOf(buckets.get(channel.name) ?? channel.group ?? int(0));
+    const isGroupedByClient = keyColumns.includes(channel.columns[0]?.name ?? '');
     return { ...request, retryMs, session, ...(isGroupedByClient && { isGroupedByClient }) };
   });
   const describeSession = ({ open, opened, error, ack }: SessionChannels): Session => ({
@@ -84,12 +90,12 @@ export function describeService(
     error: error.name,
   });
   const ofTables = movable.flatMap(({ tables }) => tables.flatMap(({ bucket }) => bucket ?? []));
-  const keys = [...inputs.flatMap(({ route }) => route), ...buckets.values(), ...ofTables];
+  const keys = [...inputs.flatMap(selectorsOf), ...buckets.values(), ...ofTables];
   return {
     schema: SERVICE_SCHEMA,
     name: program.name.replace(/\.plan$/, ''),
     plan: planHash(program),
-    nodes: clientFacingNodes(topology).map(({ name, role, member, group }) => ({
+    nodes: clientFacingNodes(topology, served).map(({ name, role, member, group }) => ({
       name,
       role,
       member,
@@ -131,24 +137,6 @@ export function columnsWithIds(
 function mayReject(program: Program, { name, id }: RequestChannel, error: Channel): boolean {
   if (program.written && !channelNamed(program.written, name)?.flags.once) return false;
   return id !== null && columnsReachedBy(program, [`${name} ${id[0]}`]).has(`${error.name} 0`);
-}
-
-/** Looks for the expression `key % groups` with which a batcher routes a `once` request. */
-function selectsGroupByClient({ roles }: Program, { name }: Channel): boolean {
-  const isGroups = (of: Expression): boolean =>
-    of.kind === 'parameter' && roles.some(({ groups }) => groups === of.name);
-  const keysIn = (of: Expression): readonly string[] =>
-    of.kind === 'binary' && isGroups(of.right)
-      ? variablesOf(of)
-      : subexpressions(of).flatMap(keysIn);
-  return roles
-    .flatMap(({ clauses }) => clauses)
-    .some((clause) => {
-      const client = presentAtoms(clause, name)[0]?.args[0];
-      return (
-        client?.kind === 'variable' && expressionsOf(clause).flatMap(keysIn).includes(client.name)
-      );
-    });
 }
 
 /** A log packs all requests into one column, so the written program tells their ids apart better. */
@@ -236,7 +224,8 @@ function requestOf(
     ...described,
     ...(caller !== -1 && { caller: [caller] }),
     receivers: Array.from({ length: members(channel.to) }, (_, member) => nodesOf(member)),
-    key: channel.route,
+    // To a client, the groups of a role are its partitions. No role that it addresses has both.
+    key: selectorsOf(channel),
     toAny,
     ...(toBatchers && { toBatchers }),
     client,

@@ -34,13 +34,13 @@ export function composeFiles(deployment: Deployment, user: string): Files {
   const nodes = containers.map((each) => [
     each.name,
     {
-      ...service(nodeArguments(deployment, each.node), ports.metrics),
+      ...service(nodeArguments(deployment, each.host.name), ports.metrics),
       entrypoint: nodeEntryPoint(deployment),
       ...pinned(deployment, each.group),
       networks: ['nodes'],
       volumes: [
         { type: 'volume', source: each.name, target: paths.volume },
-        readOnly(credentialsOf.node(each.node), paths.credentials),
+        readOnly(credentialsOf.node(each.host.name), paths.credentials),
       ],
     },
   ]);

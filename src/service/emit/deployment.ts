@@ -5,7 +5,7 @@
 
 import { stringify } from 'yaml';
 import { at, defined } from '../../base/assert.ts';
-import { groupBy } from '../../base/collections.ts';
+import { groupBy, sum } from '../../base/collections.ts';
 import { unusedName } from '../../base/unused-name.ts';
 import {
   clientFacingNodes,
@@ -17,12 +17,14 @@ import {
 } from '../../engine/exec/topology.ts';
 import type { PlacedMachine } from '../../language/plan/document.ts';
 import { fileNameOf } from '../wire/identity.ts';
+import { folderOfNode, type NamedHost } from '../wire/named-hosts.ts';
 import { type Peers, printPeers } from '../wire/peers.ts';
 
 /** The texts of files, by path from the output folder. */
 export type Files = Readonly<Record<string, string>>;
 
-export const ports = { node: 7000, metrics: 9000, gateway: 8080 } as const;
+/** The nodes of a host have consecutive ports, from `node` to at most `lastNode`. */
+export const ports = { node: 7000, lastNode: 7999, metrics: 9000, gateway: 8080 } as const;
 
 /** Paths inside a container. */
 export const paths = {
@@ -43,17 +45,18 @@ const nodeFolder = `${paths.volume}/node`;
 export const USER_ID = 1000;
 
 /**
- * The nodes that run one partition of one role in one of its groups: one for each member. If the
- * plan has a placement, each node is a group of its own, because it needs a machine of its own.
+ * Containers that differ only in their number: the hosts that nodes share, or else the members of one
+ * partition of a role. If the plan has a placement, each container is a group of its own, because it
+ * needs a machine of its own.
  */
 export interface Group {
   /** A DNS label. The container of member 2 is `NAME-2`. */
   readonly name: string;
   /** A DNS label for the base role in its group. Its containers with one number form a member. */
   readonly base: string;
-  /** The names of the nodes, by member. */
-  readonly nodes: readonly string[];
-  /** The predicted CPU time of one node per command, in seconds. */
+  /** What each container runs, by its number. */
+  readonly hosts: readonly NamedHost[];
+  /** The predicted CPU time of the busiest container per command, in seconds. */
   readonly secondsPerCommand: number;
   /** The names of the groups that these nodes connect to. */
   readonly linked: readonly string[];
@@ -112,51 +115,36 @@ export function describeDeployment(
   plan: Predicted,
   topology: Topology,
   options: Omit<Deployment, 'topology' | 'groups' | 'placement' | 'gateway'>,
+  shared: readonly NamedHost[] = [],
 ): Deployment {
   const gateway = `${options.name}-gateway`;
-  // Base roles and groups are named independently, and neither may take the gateway's name.
-  const baseNames = new Set([gateway]);
-  const groupNames = new Set([gateway]);
-  const claimName = (
-    taken: Set<string>,
-    { role, group }: FaultDomain | TopologyNode,
-    suffix = '',
-  ): string => {
-    const stem = `${options.name}-${nameInGroup(topology.program, role, group)}`;
-    const name = unusedName(dnsLabel(stem, stemLengthMax) + suffix, taken);
-    taken.add(name);
-    return name;
-  };
-  const firstMembers = topology.domains.filter(({ member }) => member === 0);
-  const keyOf = ({ role, group }: FaultDomain): string => `${role}/${group}`;
-  const bases = new Map(
-    firstMembers.map((domain) => [keyOf(domain), claimName(baseNames, domain)]),
-  );
   const { placement } = plan;
-  const partitions = groupBy(topology.nodes, ({ name, role, part }) =>
-    placement ? name : `${role}/${part}`,
-  );
-  const named = [...partitions.values()].map((nodes) => {
-    const first = at(nodes, 0);
-    const [, partition] = first.name.split('/');
-    const ofPartition = partition === undefined ? '' : `-p${partition}`;
-    const ofMember = placement ? `-m${first.member}` : '';
-    return { name: claimName(groupNames, first, ofPartition + ofMember), nodes };
-  });
-  const clientFacing = new Set(clientFacingNodes(topology));
-  const groups = named.map(({ name, nodes }): Group => {
-    const first = at(nodes, 0);
-    const utilization = plan.roles.find((role) => role.name === first.role)?.utilization ?? 0;
+  const sets =
+    shared.length > 0
+      ? setsOfHosts(`${options.name}-host`, shared, placement !== undefined)
+      : setsOfRoles(options.name, topology, placement !== undefined);
+  const nodesOf = (hosts: readonly NamedHost[]): readonly TopologyNode[] =>
+    topology.nodes.filter(({ name }) => hosts.some(({ nodes }) => nodes.includes(name)));
+  const utilizationOf = (host: NamedHost): number =>
+    sum(
+      nodesOf([host]).map(
+        ({ role }) => plan.roles.find(({ name }) => name === role)?.utilization ?? 0,
+      ),
+    );
+  // The controller of a managed deployment connects to nodes too.
+  const externals = topology.program.roles.filter(({ external }) => external);
+  const clientFacing = new Set(clientFacingNodes(topology, options.partOf ? externals : undefined));
+  const groups = sets.map((set): Group => {
+    const nodes = nodesOf(set.hosts);
     const linked = new Set(nodes.flatMap((node) => linkedNodes(topology, node)));
-    const targets = named.filter((other) => other.nodes.some((node) => linked.has(node)));
+    const targets = sets.filter(({ hosts }) => nodesOf(hosts).some((node) => linked.has(node)));
+    const machine = placement?.findIndex((each) => each.nodes.includes(at(nodes, 0).name));
     return {
-      name,
-      base: defined(bases.get(keyOf(at(topology.domains, first.domain))), 'base roles have names'),
-      nodes: nodes.map((node) => node.name),
-      secondsPerCommand: utilization / plan.predicted.throughput,
-      linked: targets.map((target) => target.name),
-      isClientFacing: clientFacing.has(first),
-      ...(placement && { machine: placement.findIndex((each) => each.nodes.includes(first.name)) }),
+      ...set,
+      secondsPerCommand: Math.max(...set.hosts.map(utilizationOf)) / plan.predicted.throughput,
+      linked: targets.map(({ name }) => name),
+      isClientFacing: nodes.some((node) => clientFacing.has(node)),
+      ...(machine !== undefined && { machine }),
     };
   });
   const hasGateway = options.gatewayIdentities.length > 0;
@@ -169,21 +157,62 @@ export function describeDeployment(
   };
 }
 
+type ContainerSet = Pick<Group, 'name' | 'base' | 'hosts'>;
+
+function setsOfHosts(base: string, hosts: readonly NamedHost[], isPinned: boolean): ContainerSet[] {
+  if (!isPinned) return [{ name: base, base, hosts }];
+  return hosts.map((host, number) => ({ name: `${base}-m${number}`, base, hosts: [host] }));
+}
+
+function setsOfRoles(prefix: string, topology: Topology, isPinned: boolean): ContainerSet[] {
+  // Base roles and groups are named independently, and neither may take the gateway's name.
+  const baseNames = new Set([`${prefix}-gateway`]);
+  const groupNames = new Set(baseNames);
+  const claimName = (
+    taken: Set<string>,
+    { role, group }: FaultDomain | TopologyNode,
+    suffix = '',
+  ): string => {
+    const stem = `${prefix}-${nameInGroup(topology.program, role, group)}`;
+    const name = unusedName(dnsLabel(stem, stemLengthMax) + suffix, taken);
+    taken.add(name);
+    return name;
+  };
+  const firstMembers = topology.domains.filter(({ member }) => member === 0);
+  const keyOf = ({ role, group }: FaultDomain): string => `${role}/${group}`;
+  const bases = new Map(
+    firstMembers.map((domain) => [keyOf(domain), claimName(baseNames, domain)]),
+  );
+  const partitions = groupBy(topology.nodes, ({ name, role, part }) =>
+    isPinned ? name : `${role}/${part}`,
+  );
+  return Array.from(partitions.values(), (nodes) => {
+    const first = at(nodes, 0);
+    const [, partition] = first.name.split('/');
+    const ofPartition = partition === undefined ? '' : `-p${partition}`;
+    const ofMember = isPinned ? `-m${first.member}` : '';
+    return {
+      name: claimName(groupNames, first, ofPartition + ofMember),
+      base: defined(bases.get(keyOf(at(topology.domains, first.domain))), 'base roles have names'),
+      hosts: nodes.map(({ name }) => ({ name, nodes: [name] })),
+    };
+  });
+}
+
 /** The label that gives a host its number in the placement. */
 export function machineLabel({ name }: Pick<Deployment, 'name'>): string {
   return `compart/${name}-machine`;
 }
 
-/** One node with the container that runs it. */
 export interface Container {
   readonly name: string;
-  readonly node: string;
+  readonly host: NamedHost;
   readonly group: Group;
 }
 
 export function containersOf({ groups }: Deployment): readonly Container[] {
   return groups.flatMap((group) =>
-    group.nodes.map((node, member) => ({ name: `${group.name}-${member}`, node, group })),
+    group.hosts.map((host, number) => ({ name: `${group.name}-${number}`, host, group })),
   );
 }
 
@@ -226,7 +255,7 @@ export function nodeEntryPoint({ isCompiled }: Deployment): string[] | undefined
   return isCompiled ? [`/app/${enginePaths.binary}`] : undefined;
 }
 
-/** The arguments of the image for a node. */
+/** The arguments of the image for a node, or for a host with several. */
 export function nodeArguments(deployment: Deployment, node: string): string[] {
   return [
     ...(deployment.isCompiled
@@ -250,9 +279,12 @@ export function peersFile(deployment: Deployment, hostOf: (each: Container) => s
 }
 
 export function peersOf(deployment: Deployment, hostOf: (each: Container) => string): Peers {
-  const entries = containersOf(deployment).map((each) => {
+  const entries = containersOf(deployment).flatMap((each) => {
     const on = (port: number) => ({ kind: 'tcp', host: hostOf(each), port }) as const;
-    return [each.node, { address: on(ports.node), metrics: on(ports.metrics) }] as const;
+    return each.host.nodes.map(
+      (node, place) =>
+        [node, { address: on(ports.node + place), metrics: on(ports.metrics) }] as const,
+    );
   });
   return new Map(entries);
 }
@@ -302,11 +334,14 @@ export function printYaml(...documents: readonly object[]): string {
  */
 export function volumesScript(deployment: Deployment, engine: string): string {
   const { nodes, domains } = deployment.topology;
-  const containers = new Map(containersOf(deployment).map(({ node, name }) => [node, name]));
-  const volumes = nodes.map(({ name, role, part, domain }) => {
-    const folder = `data/${fileNameOf(at(domains, domain).name)}/${role}-${part}`;
-    return `  '${containers.get(name)} ${folder}'`;
-  });
+  const volumes = containersOf(deployment).flatMap(({ name: container, host }) =>
+    nodes
+      .filter(({ name }) => host.nodes.includes(name))
+      .map(({ name, role, part, domain }) => {
+        const outside = `data/${fileNameOf(at(domains, domain).name)}/${role}-${part}`;
+        return `  '${container} ${outside} ${folderOfNode(nodeFolder, host, name)}'`;
+      }),
+  );
   return `#!/usr/bin/env bash
 # Copies all volumes of the stopped deployment to a new folder, or from a folder to empty volumes.
 # \`optimize migrate\` reads and writes such folders.
@@ -320,12 +355,17 @@ ${volumes.join('\n')}
 ${engine}
 
 fail() { echo "error: $1" >&2; exit 2; }
-each() { for volume in "\${volumes[@]}"; do "$1" "\${volume% *}" "$folder/\${volume#* }"; done; }
-save() { mkdir -p "$2"; inside "$1" tar -cC ${nodeFolder} . </dev/null | tar -xC "$2"; }
-load() { tar -cC "$2" . | inside "$1" sh -c 'mkdir ${nodeFolder} && tar -xC ${nodeFolder} && sync'; }
+each() {
+  for volume in "\${volumes[@]}"; do
+    read -r container outside within <<<"$volume"
+    "$1" "$container" "$folder/$outside" "$within"
+  done
+}
+save() { mkdir -p "$2"; inside "$1" tar -cC "$3" . </dev/null | tar -xC "$2"; }
+load() { tar -cC "$2" . | inside "$1" sh -c "mkdir -p $3 && tar -xC $3 && sync"; }
 check_saved() { [ -d "$2" ] || fail "there is no folder $2; is this the data of another plan?"; }
 check_empty() {
-  inside "$1" sh -c '[ ! -e ${nodeFolder} ]' </dev/null ||
+  inside "$1" sh -c "[ ! -e $3 ]" </dev/null ||
     fail "the volume of $1 is not empty; delete all volumes first"
 }
 
@@ -347,6 +387,6 @@ else
   (each load) &
   wait $! || fail 'the copy is incomplete; delete all volumes, and load again'
 fi
-echo "copied \${#volumes[@]} volumes"
+echo "copied the data of \${#volumes[@]} nodes"
 `;
 }

@@ -1,9 +1,9 @@
 /**
  * Prints a deployment as Kubernetes manifests.
  *
- * Each partition of each role is a StatefulSet whose ordinals are the member numbers. The label
- * with the ordinal thus names a pod's member, which the affinities use. With a placement, each pod is
- * a StatefulSet instead, and selects its machine by a label.
+ * Hosts that nodes share are one StatefulSet. Otherwise each partition of each role is one, whose
+ * ordinals are the member numbers. Either way, the affinities keep pods with different ordinals apart.
+ * With a placement, each pod is a StatefulSet instead, and selects its machine by a label.
  */
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
@@ -82,6 +82,8 @@ export const labels = {
   /** Users set this label on pods that connect to nodes without the gateway. */
   client: 'compart/client-of',
 } as const;
+
+const nodePorts = { port: ports.node, endPort: ports.lastNode };
 
 const ZONE = 'topology.kubernetes.io/zone';
 const HOST = 'kubernetes.io/hostname';
@@ -252,7 +254,12 @@ function kustomization(
     resources,
     secretGenerator: [
       ...secrets,
-      ...groups.map(({ name, nodes }) => secret(name, nodes.map(credentialsOf.node))),
+      ...groups.map(({ name, hosts }) =>
+        secret(
+          name,
+          hosts.map((host) => credentialsOf.node(host.name)),
+        ),
+      ),
       ...(gateway === null ? [] : [secret(gateway, clients, `token=${credentialsOf.token}`)]),
     ],
   };
@@ -493,7 +500,7 @@ function withVolumes(
   pod: Omit<PodSpec, 'containers'>,
   container: Container,
 ): StatefulSet {
-  const set = statefulSet(settings, group, group.nodes.length, pod, {
+  const set = statefulSet(settings, group, group.hosts.length, pod, {
     ...container,
     ...requests(group.secondsPerCommand, settings.rate),
     volumeMounts: [{ name: 'data', mountPath: paths.volume }, ...(container.volumeMounts ?? [])],
@@ -509,7 +516,7 @@ function nodeSet(settings: Settings, group: Group): StatefulSet {
   const set = withVolumes(settings, group, pod, {
     name: 'node',
     ...(command === undefined ? {} : { command }),
-    args: nodeArguments(settings, at(group.nodes, 0).replace(':0', ':$(MEMBER)')),
+    args: nodeArguments(settings, at(group.hosts, 0).name.replace(/(?<=:|^host-)0/, '$(MEMBER)')),
     ports: [
       { name: 'node', containerPort: ports.node },
       { name: 'metrics', containerPort: ports.metrics },
@@ -564,7 +571,7 @@ function policy(
   const dns = { ports: ['UDP', 'TCP'].map((protocol) => ({ protocol, port: 53 })) };
   const nodes = {
     to: [{ podSelector: ofGroups(settings, linked) }],
-    ports: [{ port: ports.node }],
+    ports: [nodePorts],
   };
   return {
     apiVersion: 'networking.k8s.io/v1',
@@ -590,7 +597,7 @@ function nodePolicy(settings: Settings, { name, linked, isClientFacing }: Group)
   const from = selectors.map((podSelector) => ({ podSelector }));
   const metrics = { from: [{ namespaceSelector: {} }], ports: [{ port: ports.metrics }] };
   // A rule without sources would allow everyone.
-  const nodes = from.length === 0 ? [] : [{ from, ports: [{ port: ports.node }] }];
+  const nodes = from.length === 0 ? [] : [{ from, ports: [nodePorts] }];
   return policy(settings, name, [...nodes, metrics], linked);
 }
 
@@ -604,7 +611,7 @@ function gatewayPolicy(settings: Settings, name: string): NetworkPolicy {
   const readiness = { to: [{ podSelector }], ports: [{ port: ports.metrics }] };
   const allGroups = {
     to: [{ podSelector: { matchLabels: { [labels.partOf]: settings.name } } }],
-    ports: [{ port: ports.node }],
+    ports: [nodePorts],
   };
   return policy(settings, name, [{ ports: [{ port: ports.gateway }] }], linked, [
     settings.partOf ? allGroups : readiness,

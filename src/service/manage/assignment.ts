@@ -2,8 +2,9 @@
 
 import { at, defined } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
-import { bucketCount } from '../../language/ir/buckets.ts';
+import { bucketCount, groupOfBucket } from '../../language/ir/buckets.ts';
 import type { Catalog, Group } from '../client/catalog.ts';
+import { hostsOfDirectory, hostsOfGroup, type Placement } from './release.ts';
 
 type Files = Pick<Group, 'release' | 'interface'>;
 
@@ -12,6 +13,7 @@ export interface Staffing {
   readonly groups: number;
   readonly data: Files;
   readonly directory: Files;
+  readonly placement: Placement;
   /** The active groups that may stay. */
   readonly kept: readonly number[];
 }
@@ -19,17 +21,22 @@ export interface Staffing {
 /** Retires the groups that do not stay, and adds the missing ones. */
 export function withTarget(catalog: Catalog, staffing: Staffing): Catalog {
   let { nextGroup } = catalog;
-  const staffed = (isDirectory: boolean, length: number, files: Files): readonly Group[] => {
-    const kept = catalog.groups.filter(
-      (each) => each.isDirectory === isDirectory && staffing.kept.includes(each.id),
-    );
-    return Array.from(
-      { length },
-      (_, index) => kept[index] ?? { id: nextGroup++, isDirectory, state: 'active', ...files },
-    );
+  const { placement } = staffing;
+  const kept = catalog.groups.filter(({ id }) => staffing.kept.includes(id));
+  const keptDirectory = kept.find(({ isDirectory }) => isDirectory);
+  const keptData = kept.filter(({ isDirectory }) => !isDirectory);
+  const directoryId = keptDirectory?.id ?? nextGroup++;
+  const data = Array.from({ length: staffing.groups }, (_, index): Group => {
+    const added = { isDirectory: false, state: 'active', ...staffing.data } as const;
+    return keptData[index] ?? { id: nextGroup++, ...added, hosts: hostsOfGroup(placement, index) };
+  });
+  const directory: Group = keptDirectory ?? {
+    id: directoryId,
+    isDirectory: true,
+    state: 'active',
+    ...staffing.directory,
+    hosts: hostsOfDirectory(placement, at(data, 0).id),
   };
-  const directory = at(staffed(true, 1, staffing.directory), 0);
-  const data = staffed(false, staffing.groups, staffing.data);
   const retiring = catalog.groups
     .filter((each) => each !== directory && !data.includes(each))
     .map((each): Group => ({ ...each, state: 'retiring' }));
@@ -43,8 +50,9 @@ export function withTarget(catalog: Catalog, staffing: Staffing): Catalog {
 export function spread(owners: readonly number[], groups: readonly number[]): readonly number[] {
   if (new Set(owners).size === groups.length && groups.every((id) => owners.includes(id)))
     return owners;
+  const planned = owners.map((_, bucket) => groupOfBucket(bucket, groups.length));
   const room = new Map(
-    groups.map((id, index) => [id, Math.ceil((owners.length - index) / groups.length)]),
+    groups.map((id, index) => [id, planned.filter((group) => group === index).length]),
   );
   const takes = (id: number): boolean => {
     const left = room.get(id) ?? 0;

@@ -57,13 +57,13 @@ export async function planChange(admin: Admin, request: ChangeRequest): Promise<
       found.some(({ id, measured }) => id === group.id && measured.down.length > 0);
     // More machines are no reason to replace a group, because its members are apart already.
     const isSame =
-      running.text === wanted.text &&
+      running.code === wanted.code &&
       running.version === wanted.version &&
       running.spread?.zones === wanted.spread?.zones;
     if (isSame && !isDamaged && !replace.includes(groupName(group.id))) kept.push(group.id);
   }
   const files = { data: filesOf(target.release), directory: filesOf(target.directory) };
-  const staffed = withTarget(catalog, { groups: target.groups, ...files, kept });
+  const staffed = withTarget(catalog, { ...target, ...files, kept });
   const isStalled = found.some(
     ({ id, measured }) => id === before.move?.target && !measured.hasQuorum,
   );

@@ -73,7 +73,7 @@ export class Controller {
 
   async #open(first: Target): Promise<void> {
     const admin = this.#admin;
-    await this.#platform.open(first.directory);
+    await this.#platform.open(first);
     const [only, second] = this.#platform.directories;
     if (second !== undefined) await recoverDirectory(admin, this.#platform.directories);
     if (only?.id !== FIRST_GROUP || second !== undefined) return;
@@ -93,7 +93,7 @@ export class Controller {
         revoked,
       },
       {
-        groups: first.groups,
+        ...first,
         data: await admin.writeRelease(first.release),
         directory: await admin.writeRelease(first.directory),
         kept: [],
@@ -157,7 +157,9 @@ export class Controller {
       const groups: Group[] = [];
       for (const group of catalog.groups.filter(isNeeded)) {
         const release = await admin.releaseOf(group);
-        const address = await this.#platform.start(group.id, release, catalog.room);
+        const isCrowded = group.hosts.pool === 'shared' && catalog.room.sharesHosts === false;
+        const hosts = isCrowded ? { ...group.hosts, pool: 'own' as const } : group.hosts;
+        const address = await this.#platform.start(group.id, release, hosts);
         groups.push({ ...group, address });
       }
       return { ...catalog, room: this.#platform.room(), groups };

@@ -20,6 +20,7 @@ import {
 import type { Authority } from '../runtime/authority.ts';
 import { replaceFile } from '../runtime/replace-file.ts';
 import { credentialFiles } from '../wire/identity.ts';
+import { namedHosts } from '../wire/named-hosts.ts';
 import { printPeers } from '../wire/peers.ts';
 import { planHash } from '../wire/plan-hash.ts';
 import { decodeRecord, encodeRecord, type GroupRecord, Platform } from './platform.ts';
@@ -67,10 +68,10 @@ export class KubernetesPlatform extends Platform {
     const known = this.#addresses.get(id);
     if (known !== undefined) return known;
     const { deployment, peers } = this.#describe(id, record);
-    for (const { name, nodes } of deployment.groups) {
+    for (const { name, hosts } of deployment.groups) {
       const stringData: Record<string, string> = {};
-      for (const [member, node] of nodes.entries()) {
-        const credentials = await this.#authority.issueNode(node, false);
+      for (const [member, host] of hosts.entries()) {
+        const credentials = await this.#authority.issueHost(host, false);
         for (const part of ['ca', 'cert', 'key'] as const)
           stringData[`${member}.${credentialFiles[part]}`] = credentials[part];
       }
@@ -156,20 +157,27 @@ export class KubernetesPlatform extends Platform {
 export function describeGroup(
   settings: ManagedSettings,
   name: string,
-  { release, identity }: GroupRecord,
+  { release, identity, hosts }: GroupRecord,
 ): Deployment {
   const topology = wireTopology(programOf(release, identity), {});
-  // No node is predicted to take longer than the bottleneck.
-  const roles = topology.program.roles.map((role) => ({ name: role.name, utilization: 1 }));
+  const shared = namedHosts(topology, hosts.colocation);
+  // No host is predicted to take longer than the bottleneck.
+  const utilization = 1 / Math.max(1, ...shared.map(({ nodes }) => nodes.length));
+  const roles = topology.program.roles.map((role) => ({ name: role.name, utilization }));
   const plan = { roles, predicted: { throughput: settings.capacity } };
-  return describeDeployment(plan, topology, {
-    ...settings,
-    name,
-    partOf: settings.name,
-    spread: release.spread,
-    gatewayIdentities: [],
-    isCompiled: false,
-  });
+  return describeDeployment(
+    plan,
+    topology,
+    {
+      ...settings,
+      name,
+      partOf: settings.name,
+      spread: release.spread,
+      gatewayIdentities: [],
+      isCompiled: false,
+    },
+    shared,
+  );
 }
 
 function recordIn({ binaryData }: ConfigMap): GroupRecord {

@@ -15,14 +15,23 @@ import { generateApart, type RoleSources } from '../runtime/supervisor/code-gene
 import { HostPool } from '../runtime/supervisor/colocation.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import { Supervisor } from '../runtime/supervisor/supervisor.ts';
-import { decodeRecord, encodeRecord, type GroupRecord, Platform } from './platform.ts';
-import { programOf } from './release.ts';
+import { decodeRecord, encodeRecord, FIRST_GROUP, type GroupRecord, Platform } from './platform.ts';
+import { programOf, type Release, type Target } from './release.ts';
 
 /**
  * A new group joins the existing hosts while each uses less than this part of its heap limit. A move
  * may double their data for a while.
  */
 const sharedHeapMax = 1 / 3;
+
+/** Returns the records of a managed deployment's groups, by number. Throws as `decodeRecord` does. */
+export function recordsIn(folder: string): readonly (readonly [number, GroupRecord])[] {
+  return readdirSync(join(folder, 'groups')).flatMap((name) => {
+    const id = /^g(\d+)\.group$/.exec(name)?.[1];
+    if (id === undefined) return [];
+    return [[Number(id), decodeRecord(readFileSync(join(folder, 'groups', name)))] as const];
+  });
+}
 
 export class LocalPlatform extends Platform {
   /** By the number of the group. */
@@ -32,8 +41,8 @@ export class LocalPlatform extends Platform {
   /** True once clients are served. */
   isServing = false;
   readonly #options: DeploymentOptions;
-  /** The text of each running group's release, and the code that was generated from it. */
-  readonly #generated = new Map<number, { text: string; sources: RoleSources }>();
+  /** The text of each group's release, and the code that is generated from it. */
+  readonly #generated = new Map<number, { text: string; sources: Promise<RoleSources> }>();
   readonly #hosts: HostPool;
   #portsUsed = 0;
   #isStopping = false;
@@ -51,6 +60,14 @@ export class LocalPlatform extends Platform {
     return (await Promise.all(Array.from(this.supervisors.values(), (each) => each.stop()))).flat();
   }
 
+  /** Generates the code of the first data groups on another core, while the directory starts. */
+  override async open(first: Target): Promise<void> {
+    const stored = recordsIn(this.#options.folder).map(([id, { release }]) => ({ id, release }));
+    const groups = stored.length > 0 ? stored : [{ id: FIRST_GROUP + 1, release: first.release }];
+    for (const { id, release } of groups) void this.#sourcesOf(id, release);
+    await super.open(first);
+  }
+
   override room(): GroupRoom {
     const room = super.room();
     const nodes = [...this.supervisors.values()].flatMap((supervisor) => supervisor.nodes);
@@ -65,9 +82,7 @@ export class LocalPlatform extends Platform {
   }
 
   protected async readRecords(): Promise<readonly (readonly [number, GroupRecord])[]> {
-    const names = readdirSync(join(this.#options.folder, 'groups'));
-    const ids = names.flatMap((name) => /^g(\d+)\.group$/.exec(name)?.[1] ?? []).map(Number);
-    return ids.map((id) => [id, decodeRecord(readFileSync(`${this.#folderOf(id)}.group`))]);
+    return recordsIn(this.#options.folder);
   }
 
   protected async createRecord(id: number, record: GroupRecord): Promise<GroupRecord> {
@@ -93,22 +108,19 @@ export class LocalPlatform extends Platform {
     replaceFile(join(this.#options.folder, name), text);
   }
 
-  async #launch(id: number, { release, identity, hasOwnHosts }: GroupRecord): Promise<Supervisor> {
-    const { portBase, onEvent, seed, folder, limits } = this.#options;
-    const { text, colocation = [] } = release;
+  async #launch(id: number, { release, identity, hosts }: GroupRecord): Promise<Supervisor> {
+    const { portBase, onEvent, seed, folder } = this.#options;
     const program = programOf(release, identity);
-    const known = [...this.#generated.values()].find((each) => each.text === text)?.sources;
-    const sources = known ?? (await generateApart(program, limits.exec));
+    const sources = await this.#sourcesOf(id, release);
     if (this.#isStopping) throw new Error('the deployment is stopping');
-    this.#generated.set(id, { text, sources });
-    const prefix = hasOwnHosts ? `${groupName(id)}-` : '';
+    const pool = hosts.pool === 'own' ? id : hosts.pool;
     const supervisor = new Supervisor(program, {
       ...this.#options,
       folder: this.#folderOf(id),
       seed: seed + 1000 * id,
       places: release.places,
       portBase: portBase === null ? null : portBase + this.#portsUsed,
-      hostOf: this.#hosts.place(colocation, id, prefix),
+      hostOf: this.#hosts.place(hosts.colocation, pool === 'shared' ? null : groupName(pool)),
       group: {
         name: groupName(id),
         authority: this.authority,
@@ -123,6 +135,16 @@ export class LocalPlatform extends Platform {
     if (problem === null) return supervisor;
     this.supervisors.delete(id);
     throw new Error(`${groupName(id)} cannot start: ${problem.message}`);
+  }
+
+  #sourcesOf(id: number, release: Release): Promise<RoleSources> {
+    const { text } = release;
+    const known = [...this.#generated.values()].find((each) => each.text === text)?.sources;
+    const sources = known ?? generateApart(programOf(release, 0), this.#options.limits.exec);
+    this.#generated.set(id, { text, sources });
+    // The next attempt generates the code again.
+    sources.catch(() => this.#generated.delete(id));
+    return sources;
   }
 
   #folderOf(id: number): string {

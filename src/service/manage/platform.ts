@@ -8,9 +8,10 @@ import {
   type Contact,
   DIRECTORY_SCHEMA,
   type GroupAddress,
+  type GroupHosts,
   type GroupRoom,
 } from '../client/catalog.ts';
-import { interfaceOf, type Release } from './release.ts';
+import { hostsOfDirectory, interfaceOf, Refusal, type Release, type Target } from './release.ts';
 
 /** The group that holds the directory at the first start. */
 export const FIRST_GROUP = 1;
@@ -20,16 +21,20 @@ export interface GroupRecord {
   /** See `programOf`. */
   readonly identity: number;
   readonly release: Release;
-  /** True if the hosts of the other groups had no room for this one. */
-  readonly hasOwnHosts?: boolean;
+  readonly hosts: GroupHosts;
 }
 
 export function encodeRecord(record: GroupRecord): Buffer {
   return gzipSync(JSON.stringify(record));
 }
 
+/** Throws `Refusal` for a record of the previous format, whose groups ran another text than their plan. */
 export function decodeRecord(bytes: Buffer): GroupRecord {
-  return JSON.parse(gunzipSync(bytes).toString());
+  const record: GroupRecord = JSON.parse(gunzipSync(bytes).toString());
+  if ('hosts' in record) return record;
+  throw new Refusal(
+    'an earlier version of compart has made this deployment. Start it with that version and run `optimize backup`. Then start a new deployment with this version, and run `optimize restore`',
+  );
 }
 
 /** All operations are idempotent. */
@@ -39,31 +44,30 @@ export abstract class Platform {
   #records = new Map<number, GroupRecord>();
   readonly #published = new Map<string, string>();
 
-  /** Starts the groups of the directory that exist, or else the first one with this release. */
-  async open(first: Release): Promise<void> {
+  /** Starts the groups of the directory that exist, or else the first one of this plan. */
+  async open(first: Target): Promise<void> {
     this.#records = new Map(await this.readRecords());
-    const all = Array.from(this.#records, ([id, { release }]) => ({ id, release }));
+    const all = Array.from(this.#records, ([id, { release, hosts }]) => ({ id, release, hosts }));
     const known = all.filter(({ release }) => release.roles[0]?.lo === bucketCount);
-    if (all.length === 0) known.push({ id: FIRST_GROUP, release: first });
+    if (all.length === 0) {
+      const hosts = hostsOfDirectory(first.placement, FIRST_GROUP + 1);
+      known.push({ id: FIRST_GROUP, release: first.directory, hosts });
+    }
     if (known.length === 0)
       throw new Error('the directory is lost. Restore a backup into a new deployment');
-    const started = known.map(async ({ id, release }) => ({
+    const started = known.map(async ({ id, release, hosts }) => ({
       id,
-      ...(await this.start(id, release)),
+      ...(await this.start(id, release, hosts)),
       interface: interfaceOf(release),
     }));
     await this.publishDirectories(await Promise.all(started));
   }
 
-  /**
-   * Resolves once the addresses are known. The processes need not be ready. `room` is that of the
-   * catalog, against which the data of a new group was weighed.
-   */
-  async start(id: number, release: Release, room?: GroupRoom): Promise<GroupAddress> {
-    const hasOwnHosts = room?.sharesHosts === false;
+  /** Resolves once the addresses are known. The processes need not be ready. */
+  async start(id: number, release: Release, hosts: GroupHosts): Promise<GroupAddress> {
     const record =
       this.#records.get(id) ??
-      (await this.createRecord(id, { identity: randomInt(2 ** 47), release, hasOwnHosts }));
+      (await this.createRecord(id, { identity: randomInt(2 ** 47), release, hosts }));
     this.#records.set(id, record);
     return this.run(id, record);
   }

@@ -1,6 +1,6 @@
 /** A release: the compiled program of one group, with all that a controller must know about it. */
 
-import { defined, invariant } from '../../base/assert.ts';
+import { at, defined, invariant } from '../../base/assert.ts';
 import { memoized } from '../../base/memoized.ts';
 import type { ClausePlaces } from '../../engine/exec/fault.ts';
 import type { MovableRole, MovedTable } from '../../language/ir/buckets.ts';
@@ -9,19 +9,23 @@ import type { Keys } from '../../language/ir/partition-key.ts';
 import type { Program } from '../../language/ir/program.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
 import { loadProgram } from '../../language/syntax/load.ts';
-import type { GroupInterface } from '../client/catalog.ts';
+import type { GroupHosts, GroupInterface } from '../client/catalog.ts';
 import type { Field } from '../client/service.ts';
 import type { Spread } from '../emit/deployment.ts';
-import type { Colocation } from '../runtime/supervisor/colocation.ts';
 
 export interface Release extends GroupInterface {
-  /** The flat program, and the name of its parameter that tells groups apart. */
+  /** The plan's `ir`, as it is. */
   readonly text: string;
+  /** The settings that make it one group under a controller. */
+  readonly parameters: Readonly<Record<string, number>>;
+  /** The hash of what one group runs. Plans that differ only in their number of groups share it. */
+  readonly code: string;
+  /** The name of the parameter that tells groups apart. */
   readonly identityParameter: string;
   readonly places: ClausePlaces;
   readonly processes: number;
-  /** Present if its nodes share hosts. Only `run` can follow it. */
-  readonly colocation?: Colocation | undefined;
+  /** True if the replicas of further groups would run on the same hosts. */
+  readonly sharesHosts: boolean;
   /** A text such as `batched paxos`. */
   readonly log: string;
   readonly tolerates: number;
@@ -42,6 +46,29 @@ export interface Target {
   /** The predicted throughput of the plan in commands per second, or 0 if there is no prediction. */
   readonly capacity: number;
   readonly directory: Release;
+  readonly placement: Placement;
+}
+
+/** The hosts of the plan's groups. The directory runs on hosts of the first one. */
+export interface Placement {
+  readonly groups: readonly GroupHosts['colocation'][];
+  readonly directory: GroupHosts['colocation'];
+  /** False if each node has a host to itself. */
+  readonly isShared: boolean;
+}
+
+/** Further groups than the plan has rotate over its hosts, because every log tends to elect one member. */
+export function hostsOfGroup({ groups, isShared }: Placement, index: number): GroupHosts {
+  const planned = at(groups, index % groups.length);
+  if (!isShared) return { colocation: planned, pool: 'own' };
+  const count = 1 + Math.max(...groups.flat());
+  const shift = Math.floor(index / groups.length);
+  return { colocation: planned.map((host) => (host + shift) % count), pool: 'shared' };
+}
+
+/** `firstGroup` is the number of the first group that serves data. */
+export function hostsOfDirectory(placement: Placement, firstGroup: number): GroupHosts {
+  return { colocation: placement.directory, pool: placement.isShared ? 'shared' : firstGroup };
 }
 
 export function withSpread(target: Target, spread: Spread | undefined): Target {
@@ -50,6 +77,10 @@ export function withSpread(target: Target, spread: Spread | undefined): Target {
     release: { ...target.release, spread },
     directory: { ...target.directory, spread },
   };
+}
+
+export function withGroups(target: Target, groups: number): Target {
+  return { ...target, groups, capacity: (target.capacity * groups) / target.groups };
 }
 
 /** The request cannot be carried out, however often it is tried. Its message says what to do. */
@@ -69,7 +100,8 @@ const loadRelease = memoized(({ text, source }: Release): Program => {
 
 /** Returns the program of a group. `identity` must differ between all groups that share a network. */
 export function programOf(release: Release, identity: number): Program {
-  return withParameters(loadRelease(release), { [release.identityParameter]: identity });
+  const { parameters, identityParameter } = release;
+  return withParameters(loadRelease(release), { ...parameters, [identityParameter]: identity });
 }
 
 export function roleAt({ roles }: GroupInterface, bucket: number): MovableRole {

@@ -45,11 +45,11 @@ export function requireRoom(
   footprints: readonly Footprint[],
   owners: readonly number[],
   room: GroupRoom,
-  { colocation, service }: Pick<Release, 'colocation' | 'service'>,
+  { sharesHosts, service }: Pick<Release, 'sharesHosts' | 'service'>,
 ): void {
   // Each replica of a class has a thread, and with it a heap of its own.
   const isClass = service.requests.some(({ method }) => method !== undefined);
-  const sharesHeap = room.sharesHosts === true && colocation?.includes(null) === false && !isClass;
+  const sharesHeap = room.sharesHosts === true && sharesHosts && !isClass;
   const groups = [...new Set(owners)];
   const byGroup = groupBy(footprints, ({ bucket }) => (bucket === null ? null : owners[bucket]));
   const free: Room = { ...room, memory: Math.max(0, room.memory - reservedHeap) };

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import * as x509 from '@peculiar/x509';
 import { memberCount, type Topology } from '../../engine/exec/topology.ts';
 import { OPERATOR } from '../../language/ir/buckets.ts';
+import { clientRoles } from '../../language/ir/schema.ts';
 import {
   type ClientRange,
   type Credentials,
@@ -17,6 +18,7 @@ import {
   fileNameOf,
   nodeIdentity,
 } from '../wire/identity.ts';
+import type { NamedHost } from '../wire/named-hosts.ts';
 import { makeFolder } from './make-folder.ts';
 import { replaceFile } from './replace-file.ts';
 
@@ -75,9 +77,14 @@ export class Authority {
   }
 
   /** Issues the credentials of a node, and writes them to `nodes/` if `isSaved`. */
-  async issueNode(name: string, isSaved = true): Promise<Credentials> {
+  issueNode(name: string, isSaved = true): Promise<Credentials> {
+    return this.issueHost({ name, nodes: [name] }, isSaved);
+  }
+
+  /** Like `issueNode`, with one certificate for all nodes of a host. */
+  async issueHost({ name, nodes }: NamedHost, isSaved = true): Promise<Credentials> {
     const usages = [x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth];
-    const credentials = await this.#issue('node', [nodeIdentity(name)], usages);
+    const credentials = await this.#issue('node', nodes.map(nodeIdentity), usages);
     return isSaved ? this.#write(join('nodes', fileNameOf(name)), credentials) : credentials;
   }
 
@@ -143,7 +150,7 @@ export function defaultClients(
   { program }: Pick<Topology, 'program'>,
   clients: number,
 ): ReadonlyMap<string, readonly ClientRange[]> {
-  const roles = program.roles.filter(({ external }) => external);
+  const roles = clientRoles(program);
   const identities = new Map<string, readonly ClientRange[]>();
   for (const { name, from, to } of defaultShares) {
     const ranges = roles.map(({ name: role }) => {

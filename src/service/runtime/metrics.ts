@@ -4,7 +4,15 @@
 
 import { X509Certificate } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
-import { Counter, exponentialBuckets, Gauge, type Metric, Registry } from 'prom-client';
+import {
+  AggregatorRegistry,
+  Counter,
+  exponentialBuckets,
+  Gauge,
+  type Metric,
+  Registry,
+} from 'prom-client';
+import { at } from '../../base/assert.ts';
 import type { Credentials } from '../wire/identity.ts';
 import type { Counters, NodeStatus, Timings } from './status.ts';
 
@@ -88,7 +96,7 @@ export function nodeMetrics(node: string, status: () => NodeStatus): NodeMetrics
   const timing = (name: keyof Timings) =>
     addDurations(registry, `compart_${name}_duration_seconds`, durations[name], bucketSeconds)({});
   const timings = { batch: timing('batch'), flush: timing('flush'), quota: timing('quota') };
-  return { registry, timings, server: serve(registry, status) };
+  return { registry, timings, server: metricsServer([{ registry, status }]) };
 }
 
 const bucketSeconds = exponentialBuckets(1 / 2 ** 14, 4, 9);
@@ -164,18 +172,29 @@ export function cpuUs(): number {
   return user + system;
 }
 
-function serve(registry: Registry, status: () => NodeStatus): Server {
+/** Serves the metrics of the nodes of one process. It is ready if all of them are. */
+export function metricsServer(
+  nodes: readonly { readonly registry: Registry; readonly status: () => NodeStatus }[],
+): Server {
+  const { registry } = at(nodes, 0);
+  const readMetrics = async (): Promise<string> => {
+    if (nodes.length === 1) return registry.metrics();
+    const all = await Promise.all(nodes.map((node) => node.registry.getMetricsAsJSON()));
+    return AggregatorRegistry.aggregate(all).metrics();
+  };
   const limits = { headersTimeout: 5000, requestTimeout: 5000, connectionsCheckingInterval: 5000 };
   const server = createServer(limits, async ({ url = '' }, response) => {
     const reply = (code: number, text: string, type = 'text/plain'): void =>
       void response.writeHead(code, { 'content-type': type }).end(text);
     const [path] = url.split('?');
-    if (path === '/metrics') reply(200, await registry.metrics(), registry.contentType);
+    if (path === '/metrics') reply(200, await readMetrics(), registry.contentType);
     else if (path === '/healthz') reply(200, 'ok\n');
     else if (path === '/readyz' || path === '/readyz/links') {
-      const { waitsFor, connected } = status();
-      if (waitsFor !== null) reply(503, `waiting for ${waitsFor}\n`);
-      else if (connected || path === '/readyz') reply(200, 'ok\n');
+      const statuses = nodes.map(({ status }) => status());
+      const [awaited] = statuses.flatMap(({ waitsFor }) => waitsFor ?? []);
+      if (awaited !== undefined) reply(503, `waiting for ${awaited}\n`);
+      else if (statuses.every(({ connected }) => connected) || path === '/readyz')
+        reply(200, 'ok\n');
       else reply(503, 'waiting for a link\n');
     } else reply(404, 'the paths are /metrics, /healthz and /readyz\n');
   });

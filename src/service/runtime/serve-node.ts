@@ -194,13 +194,13 @@ async function start(
     { ...listening, readRevoked, onUnauthenticated },
     runner.accept,
   );
-  if (listener.kind === 'err') return portFailure(settings.address, listener.error);
+  if (listener.kind === 'err') return err(portFailure(settings.address, listener.error));
   const { address } = listener.value;
   cleanups.push(listener.value.close, network.listen(address, runner.accept));
   let { metricsAddress } = settings;
   if (metricsAddress !== null) {
     const bound = await bind(server, metricsAddress);
-    if (bound.kind === 'err') return portFailure(metricsAddress, bound.error);
+    if (bound.kind === 'err') return err(portFailure(metricsAddress, bound.error));
     metricsAddress = bound.value.address;
     cleanups.push(bound.value.close, () => server.closeAllConnections());
   }
@@ -210,7 +210,7 @@ async function start(
   return ok({ runner, address, metricsAddress, registry, isUnwitnessed });
 }
 
-function portFailure(address: Address, code: string): Result<never, NodeFailure> {
+export function portFailure(address: Address, code: string): NodeFailure {
   const problem = code === 'EADDRINUSE' ? 'is taken by another process' : 'cannot be listened on';
-  return err({ kind: 'port', message: `${printAddress(address)} ${problem} (${code})` });
+  return { kind: 'port', message: `${printAddress(address)} ${problem} (${code})` };
 }

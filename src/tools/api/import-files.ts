@@ -46,3 +46,6 @@ export function attempt<T>(action: () => T): T | undefined {
     return undefined;
   }
 }
+
+/** Reads the shipped logs and templates. */
+export const readShipped: ImportReader = (path) => importsBeside(`${shippedFolders[0]}/.ir`)(path);

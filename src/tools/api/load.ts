@@ -70,7 +70,7 @@ export interface Texts {
   readonly running: Checked;
   readonly original: Checked;
   /** The expansion that the plan's rewrites start from, if it is not `original`. */
-  readonly base?: Checked;
+  readonly base?: Designed;
 }
 
 export interface LoadedPlan {
@@ -96,7 +96,15 @@ export function loadPlan(
 ): Result<LoadedPlan, LoadError> {
   const { text, parameters } = document.program;
   const original = loadField(file, 'program.text', text, document, parameters);
-  if (original.kind === 'err') return original;
+  if (original.kind === 'err') {
+    // The text of a plan includes every template that its version of the compiler had.
+    if (original.error.diagnostics.every(({ code }) => code !== 'IR0217')) return original;
+    const problem = 'an earlier version of compart has made it, and it lacks a template';
+    return err({
+      diagnostics: [codecMessages.report('PL0106', undefined, { file, problem })],
+      source: null,
+    });
+  }
   // The optimizer has asked the solver, which a deployed node does not have.
   const broken = testLaws(original.value, {});
   if (broken.length > 0) return err({ diagnostics: broken, source: original.value.source });
@@ -128,7 +136,7 @@ function baseOf(
   { design }: PlanDocument,
   plan: Program,
 ): Result<Designed, string> {
-  if (design === undefined) return ok({ ...original, services: [] });
+  if (design === undefined) return ok({ ...original, services: [], movable: [] });
   const designed = withDesign(original, design);
   if (designed.kind === 'err') return designed;
   return ok({ ...designed.value, program: withCountsOf(plan, designed.value) });

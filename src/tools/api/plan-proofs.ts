@@ -4,11 +4,14 @@
  */
 
 import { at } from '../../base/assert.ts';
-import type { PlanDocument } from '../../language/plan/document.ts';
+import { BUCKETS_RULE } from '../../language/ir/design.ts';
+import { printProgram } from '../../language/ir/print/program.ts';
+import type { LogStatus, PlanDocument } from '../../language/plan/document.ts';
 import { findRefutation, type Verifier } from '../../optimizer/refute.ts';
 import { findEdit, linksOf, unrecordedAssumptions } from '../../proof/certify/chain.ts';
 import type { StepCertificate } from '../../proof/certify/proof.ts';
 import { logStatuses, trustedParts } from '../../proof/certify/trusted.ts';
+import { loadDirectory, toleratedBy } from './directory.ts';
 import { type CheckedLink, checkLink, type ProofOptions, type Proofs, proofsOf } from './proofs.ts';
 import { findReplacedTemplate } from './templates.ts';
 import { verifyInWorkers } from './verify-pool.ts';
@@ -32,6 +35,8 @@ export interface PlanProofs extends Proofs, Pick<PlanDocument, 'brokenDependenci
   /** How the plan contradicts its certificate. Any entry makes the verdict `refuted`. */
   readonly mismatches: readonly string[];
   readonly assumptions: readonly string[];
+  /** The log of the plan's directory, if it has one. */
+  readonly directory?: LogStatus;
 }
 
 /** Settings of the search for a run that refutes a step. */
@@ -48,7 +53,9 @@ export async function planProofs(
   options: ProofOptions,
   search: RefutationOptions = { functionsFile: null },
 ): Promise<PlanProofs> {
-  const edit = findEdit(document) ?? findReplacedTemplate(document);
+  const directory = shippedDirectoryOf(document);
+  const edit =
+    findEdit(document) ?? findReplacedTemplate(document) ?? findOtherDirectory(document, directory);
   if (edit !== null) {
     return { ...proofsOf([]), verdict: 'refuted', steps: [], mismatches: [edit], assumptions: [] };
   }
@@ -90,7 +97,8 @@ export async function planProofs(
     });
   }
   const isRefuted = mismatches.length > 0 || steps.some(({ status }) => status === 'refuted');
-  const provesNothing = trace.length === 0 && logs.some(({ proof }) => proof === 'none');
+  const provesNothing =
+    trace.every(({ rule }) => rule === BUCKETS_RULE) && logs.some(({ proof }) => proof === 'none');
   return {
     ...proofsOf(links),
     ...(provesNothing && { verdict: 'unknown' }),
@@ -98,9 +106,22 @@ export async function planProofs(
     steps,
     mismatches,
     ...(logs.length > 0 && { logs }),
+    ...(directory && { directory: at(logStatuses(directory.original, options.localRecords), 0) }),
     assumptions: [...new Set(assumptions)],
     ...(brokenDependencies === undefined ? {} : { brokenDependencies }),
   };
+}
+
+function shippedDirectoryOf(document: PlanDocument): ReturnType<typeof loadDirectory> | null {
+  return document.directory === undefined ? null : loadDirectory(toleratedBy(document));
+}
+
+function findOtherDirectory(
+  { directory }: PlanDocument,
+  shipped: ReturnType<typeof loadDirectory> | null,
+): string | null {
+  if (shipped === null || printProgram(shipped.base.program) === directory) return null;
+  return 'its directory differs from the one that this compiler ships';
 }
 
 /**

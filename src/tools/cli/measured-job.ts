@@ -3,6 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { partitionBuckets } from '../../../rules/partition/buckets/rule.ts';
 import { at } from '../../base/assert.ts';
 import { sortedBy } from '../../base/order.ts';
 import { err, ok, type Result } from '../../base/result.ts';
@@ -102,7 +103,7 @@ async function keepingOriginal(
   const unchanged = await runJob(context, text, {
     ...job,
     rules: [],
-    serviceRules: [],
+    serviceRules: [partitionBuckets],
     sharesHosts: false,
   });
   if (unchanged.kind === 'err') return unchanged;

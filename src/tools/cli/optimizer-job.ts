@@ -7,6 +7,7 @@ import type { PlanDocument } from '../../language/plan/document.ts';
 import { maximizesThroughput } from '../../language/plan/wording.ts';
 import { leastRelaxations } from '../../optimizer/extract/requirements.ts';
 import { type Optimized, optimize } from '../../optimizer/optimize.ts';
+import { withDirectory } from '../api/directory.ts';
 import { missingFunctions } from '../api/external-functions.ts';
 import { loadBounded } from '../api/load.ts';
 import type { Context } from './context.ts';
@@ -114,10 +115,11 @@ async function optimizeText(
     }
     warnIfUncertified(terminal, result.value.document);
     const elapsedMs = Math.round(terminal.clock() - started);
+    const optimized = withDirectory(result.value);
     return ok({
-      optimized: result.value,
+      optimized,
       document: withTiming(
-        { ...result.value.document, ...(guarantee && { consistency: guarantee }) },
+        { ...optimized.document, ...(guarantee && { consistency: guarantee }) },
         interrupt,
         elapsedMs,
       ),

@@ -7,6 +7,7 @@ import { cover, type Span } from '../../base/source.ts';
 import type { Atom, Head, Literal } from '../../language/ir/clause.ts';
 import { type Expression, subexpressions } from '../../language/ir/expression.ts';
 import { accessedField, type Field, isNamedCall, recordParts } from '../../language/ir/notation.ts';
+import { selectorsOf } from '../../language/ir/schema.ts';
 import type {
   Item,
   Name,
@@ -139,7 +140,7 @@ class Indexer {
       case 'channel':
         this.#columns(item.name, item.columns, item.dependencies);
         for (const role of [item.from, item.to]) this.#roleName(role);
-        this.#expressions(item.route);
+        this.#expressions(selectorsOf(item));
         break;
       case 'role':
         this.#roleItem(item);

@@ -214,7 +214,9 @@ describe('runs with small constants', () => {
     ['a floor that is too low', lowFloor],
   ])('refute %s in a program and in its plan, from several seeds', soak, (_, read) => {
     const original = loadService('accounts', 'replicate all by paxos tolerating 1', read);
-    const plan = designed(original, { bank: { isBatched: true, keys: accountKeys } });
+    const plan = designed(original, {
+      bank: { isBatched: true, hasGroups: true, keys: accountKeys },
+    });
     for (const each of [original, plan]) {
       for (const seed of [0, 100, 200]) expect(findingOf(each, seed)).toMatch(wrongExecution);
     }
@@ -224,7 +226,9 @@ describe('runs with small constants', () => {
 describe('batches of several commands', () => {
   function checkBatched(read: ImportReader): VerificationResult {
     const original = loadService('accounts', 'replicate all by paxos tolerating 1', read);
-    const { program } = designed(original, { bank: { isBatched: true, keys: accountKeys } });
+    const { program } = designed(original, {
+      bank: { isBatched: true, hasGroups: true, keys: accountKeys },
+    });
     return check({ ...original, program }, { seeds: 30, comparedSeeds: 0 });
   }
 

@@ -48,7 +48,7 @@ for (const flags of [[], ['--log', 'paxos'], ['--log', 'raft']]) {
 
 test('a call that hangs or fills the heap ends no other node of its host', soak, async () => {
   const { post, output } = await served('unruly.ts', '--log=paxos');
-  expect(output()).toContain('3 processes for 11 nodes');
+  expect(output()).toContain('3 processes for 16 nodes');
   expect(await post('hang', input, patient)).toMatchObject({ status: 422 });
   expect(await post('hoard', input, patient)).toMatchObject({ status: 422 });
   expect(await post('add', { key: 'a' }, patient)).toMatchObject({ result: 1 });

@@ -28,7 +28,8 @@ function runWithCut(program: Program, others: readonly string[], forMs: number):
 const replicas = members('store', 2);
 const ofPaxos = [...replicas, ...members('proposer', 2), ...members('acceptor', 3)];
 const batched = (): Program =>
-  designed(loadService('store'), { store: { isBatched: true, keys: null } }).program;
+  designed(loadService('store'), { store: { isBatched: true, hasGroups: false, keys: null } })
+    .program;
 
 for (const { log, load, others, keeper } of [
   { log: 'paxos', load: () => storeOn('paxos'), others: ofPaxos, keeper: 'acceptor:0.log' },

@@ -30,9 +30,9 @@ const logs = {
 };
 
 const designs: Readonly<Record<string, Design>> = {
-  batches: { bank: { isBatched: true, keys: null } },
-  groups: { bank: { isBatched: false, keys: accountKeys } },
-  'batches and groups': { bank: { isBatched: true, keys: accountKeys } },
+  batches: { bank: { isBatched: true, hasGroups: false, keys: null } },
+  groups: { bank: { isBatched: false, hasGroups: true, keys: accountKeys } },
+  'batches and groups': { bank: { isBatched: true, hasGroups: true, keys: accountKeys } },
 };
 
 for (const [log, declaration] of Object.entries(logs)) {
@@ -57,7 +57,9 @@ test('a group tolerates no more failures than the smallest role of its log', () 
   expect(tolerated(overTextbook(1))).toEqual([['bank', 0]]);
 });
 
-const markers: Design = { catalog: { isBatched: true, keys: null, reads: catalogReads } };
+const markers: Design = {
+  catalog: { isBatched: true, hasGroups: false, keys: null, reads: catalogReads },
+};
 
 for (const [log, declaration] of Object.entries(logs)) {
   const seeds = log === 'paxos' ? [0] : [0, 1, 2];
@@ -76,7 +78,7 @@ for (const [log, declaration] of Object.entries(logs)) {
 }
 
 test('a write in a marker makes the replicas diverge (seed 0)', soak, async () => {
-  const wrong = { catalog: { isBatched: true, keys: null, reads: ['list'] } };
+  const wrong = { catalog: { isBatched: true, hasGroups: false, keys: null, reads: ['list'] } };
   const { program } = designed(loadService('catalog'), wrong);
   const { linearizable } = await simulateAndCheck(program, { seed: 0, commands: 3000, keys: 4 });
   expect(linearizable?.kind).toBe('violated');
@@ -84,7 +86,7 @@ test('a write in a marker makes the replicas diverge (seed 0)', soak, async () =
 
 test('under load, many commands share a slot (seed 0)', async () => {
   const { program } = designed(loadService('counter'), {
-    counter: { isBatched: true, keys: null },
+    counter: { isBatched: true, hasGroups: false, keys: null },
   });
   const profile = await measureWorkload(program, { seed: 0, functions: {}, hasBursts: true });
   if (profile.kind === 'err') throw new Error('the workload can be profiled');
@@ -96,7 +98,7 @@ test('under load, many commands share a slot (seed 0)', async () => {
 /** Batches every replicated role. */
 function batched(checked: Checked): Program {
   const roles = checked.written.roles.filter(({ log }) => log !== undefined);
-  const design = roles.map(({ name }) => [name, { isBatched: true, keys: null }]);
+  const design = roles.map(({ name }) => [name, { isBatched: true, hasGroups: false, keys: null }]);
   const { program } = designed(checked, Object.fromEntries(design));
   // A plan is printed and loaded again, so the expansion must be a valid program.
   printChecked(program);

@@ -15,7 +15,7 @@ const joined = transfer.replace('!credited(k, c, id)', '$&, debited(k, c, id)');
 function partitioned(text: string, keys: Keys) {
   const loaded = loadProgram({ name: 'transfer.ir', text }, { readImport });
   if (loaded.kind === 'err') throw new Error(loaded.error[0]?.message);
-  return withDesign(loaded.value, { bank: { isBatched: true, keys } });
+  return withDesign(loaded.value, { bank: { isBatched: true, hasGroups: true, keys } });
 }
 
 test('a design keeps the reply to a `once` request in the group of its session', () => {

@@ -33,7 +33,9 @@ function activeRounds(length: number, round: () => readonly Fact[]): readonly nu
   return [...Array(length).keys()].filter(() => round().length > 0);
 }
 
-const batched = designed(loadService('store'), { store: { isBatched: true, keys: null } }).program;
+const batched = designed(loadService('store'), {
+  store: { isBatched: true, hasGroups: false, keys: null },
+}).program;
 
 test('a batcher repeats a late batch through an election, and then rarely', () => {
   const batcher = processOf(batched, 'batcher', 'submit');
@@ -50,7 +52,7 @@ const [oneBatch] = processOf(batched, 'batcher', 'submit').receive('put', 0, 1, 
 
 const logs = [
   { log: 'plain', program: shipped('paxos'), value: [0, 0, 1, 1, 'v'] },
-  { log: 'batched', program: batched, value: [0, 0, 0, 0, oneBatch?.[4] ?? '', 0] },
+  { log: 'batched', program: batched, value: [0, 0, 0, 0, oneBatch?.[3] ?? '', 0] },
 ];
 
 test.each(logs)(

@@ -43,7 +43,7 @@ test('under load, one replica answers a slot and saves after its turn (seed 0)',
 test('replicas of a batched log seldom answer for one whose report is late (seed 0)', () => {
   const read = withTemplateChange('replica', 'batchedTurnSlots = 1024', 'batchedTurnSlots = 16');
   const service = loadService('store', 'replicate all tolerating 1', read);
-  const batched = designed(service, { store: { isBatched: true, keys: null } });
+  const batched = designed(service, { store: { isBatched: true, hasGroups: false, keys: null } });
   const counted = { first: 200, slots: 600 };
   let answers = 0;
   simulate(batched.program, {

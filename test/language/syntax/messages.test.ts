@@ -147,6 +147,7 @@ const rows: readonly Row[] = [
     'param g = 2\nrole b groups g {\n}\nrole e external\nchannel c(x: int): e -> b\n~ r(x) :+ r(x)',
   ],
   ['IR0518', 'c', 'param g = 2\nrole b groups g {\n}\nchannel c(): a -> b\n~ c@y() :~ r(_), b(y)'],
+  ['IR0519', 'c', 'channel c(x: int): a -> a group (x)\n~ c@me(x) :~ r(x)'],
 
   // Invariants, history and workload.
   ['IR0601', '!r(x)', 'invariant i: s(x), !r(x) => false\n~ r(x) :+ r(x)'],

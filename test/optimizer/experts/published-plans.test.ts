@@ -4,7 +4,7 @@
  */
 
 import { expect, test } from 'vitest';
-import { optimizeText, shippedText } from '../../../bench/shipped.ts';
+import { flatText, optimizeText } from '../../../bench/shipped.ts';
 import { slowPath } from '../../../rules/normalize/slow-path/rule.ts';
 import { defined } from '../../../src/base/assert.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
@@ -100,8 +100,8 @@ for (const { name, machines, plan, never } of published) {
     soakUnless(name === 'voting'),
     async () => {
       const { saturated } = await optimizeText(
-        { name, machines, keepsLog: true },
-        shippedText(name),
+        { name, machines },
+        flatText({ name }),
         () => {},
         rules,
       );

@@ -22,7 +22,7 @@ import { soak, soakUnless } from '../../support/tiers.ts';
 const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());
 
-const inGroups = (keys: Keys): Design => ({ bank: { isBatched: true, keys } });
+const inGroups = (keys: Keys): Design => ({ bank: { isBatched: true, hasGroups: true, keys } });
 const design = inGroups(accountKeys);
 
 function certify(original: Checked, by = design, change = (program: Program) => program) {
@@ -46,6 +46,14 @@ test('a text that differs from the expansion fails', async () => {
   });
   expect(status).toBe('failed');
   expect(problems.join()).toContain('it differs from the expansion of its design');
+});
+
+test('a route that differs from the bucket of its key fails', async () => {
+  const { problems } = await certify(loadService('accounts'), design, (program) => {
+    const text = printProgram(program).replace('% 4093', '% 4091');
+    return programOf({ name: 'plan.ir', text });
+  });
+  expect(problems.join()).toContain('it differs from the expansion of its design in the channels');
 });
 
 test('a single batcher fails, because the log would outlast it', async () => {
@@ -79,12 +87,12 @@ const mutants: Readonly<Record<string, readonly [from: string, to: string]>> = {
     'skip(p) :- origin(s, p), vacant(_)',
   ],
   'a growing batch drops the new command': ['grown(q, concat(b, p),', 'grown(q, b,'],
-  'a command joins the batch of another group': [
+  'a command joins the batch of another queue': [
     'piece(q, p), open(q, b, n)',
     'piece(q, p), open(_, b, n)',
   ],
   'a full batch is dropped': ['grown(q, b, n), n >= batchSize', 'grown(q, b, n), n > batchSize'],
-  'a batch is repeated for another group': [
+  'a batch is repeated for another queue': [
     'late(q, k), probing(q, n, b)',
     'late(q, k), probing(_, n, b)',
   ],
@@ -101,7 +109,7 @@ test.for(Object.entries(mutants))('Z3 does not certify that %s', soak, async ([,
 });
 
 const withMarkers = (reads: readonly string[]): Design => ({
-  catalog: { isBatched: true, keys: null, reads },
+  catalog: { isBatched: true, hasGroups: false, keys: null, reads },
 });
 
 test('markers are certified for reads that scan, aggregate and may fault', async () => {
@@ -116,14 +124,13 @@ test('a write in a marker fails', soak, async () => {
 });
 
 test('a read that is once fails, because it changes the sessions', soak, async () => {
-  const once = { store: { isBatched: true, keys: null, reads: ['get'] } };
+  const once = { store: { isBatched: true, hasGroups: false, keys: null, reads: ['get'] } };
   const { problems } = await certify(loadService('store'), once);
   expect(problems.join()).toContain('does not follow: a read does not change');
 });
 
 const markerMutants: Readonly<Record<string, readonly [from: string, to: string]>> = {
-  'a batch of writes counts as a marker': ['q % queues == 1', 'q % queues == 0'],
-  'a marker goes to another group': ['q / queues', 'q'],
+  'a batch of writes counts as a marker': ['if q == 1', 'if q == 0'],
   'the entry changes the number of reads': ['reads: k}', 'reads: k + 1}'],
   'a replica passes over a write after the marker': [
     'marked(s, first + k)',

@@ -24,9 +24,12 @@ test.each(shippedRecords)('Z3 proves the shipped record for $parameters', soak, 
   expect(records).toEqual([record]);
 });
 
-test.each([{}, { f: 2 }, { phase1: 2 }, { sessionsMax: 9 }])('paxos is proved with %j', (set) => {
-  expect(logStatuses(paxos(set))).toEqual([{ name: 'paxos', proof: 'shipped' }]);
-});
+test.each([{}, { f: 2 }, { phase1: 2 }, { sessionsMax: 9 }, { beatMs: 9 }])(
+  'paxos is proved with %j',
+  (set) => {
+    expect(logStatuses(paxos(set))).toEqual([{ name: 'paxos', proof: 'shipped' }]);
+  },
+);
 
 test.each([{ phase1: 1 }, { paxos_phase1: 1 }, { f: 2, phase1: 1 }])(
   'no record covers %j',

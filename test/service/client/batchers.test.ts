@@ -7,7 +7,7 @@ import { designed, loadService } from '../../support/services.ts';
 
 test('the gateways of one identity share a batcher, and another identity takes the next', () => {
   const { program, types } = designed(loadService('accounts'), {
-    bank: { isBatched: true, keys: null },
+    bank: { isBatched: true, hasGroups: false, keys: null },
   });
   const { requests } = describeService(program, types);
   expect(requests.length).toBeGreaterThan(0);

@@ -69,20 +69,20 @@ describe('the operations guide on Docker Compose', integration, () => {
     expect(await clients.finish()).toMatchObject(intact);
   });
 
-  test('the default plan serves while a batcher and a member of each group are killed', async () => {
+  test('the default plan serves while a member of each role is killed in each group', async () => {
     await sandbox.run('rm -rf local; npx optimize paxos.ir --out plan.json');
     expect(await follow(sandbox, 'compose')).toContain('"v":"hello"');
     const token = 'local/credentials/token';
     const clients = new Clients(sandbox, 'http://127.0.0.1:8081', token, lightLoad);
     await clients.progress(100);
     const firstMembers = (await compose('config --services')).match(/^paxos-(?!gateway).*-0$/gm);
-    expect(firstMembers).toHaveLength(7);
+    expect(firstMembers).toHaveLength(8);
     await compose(`kill ${firstMembers?.join(' ')}`);
     await clients.progress(100);
     expect(await clients.finish()).toMatchObject(intact);
   });
 
-  test('a class keeps its state while a replica is killed', async () => {
+  test('a class keeps its state while a host is killed', async () => {
     await sandbox.run(`rm -rf local
       echo 'export default class Tally { n = 0; add() { return ++this.n; } }' >tally.ts
       npx optimize tally.ts --log raft --machines 3 --out tally.json; rm tally.ts
@@ -96,7 +96,7 @@ describe('the operations guide on Docker Compose', integration, () => {
       sandbox.run(`curl -fsS --retry 120 --retry-delay 1 --retry-all-errors --oauth2-bearer secret \\
         localhost:${port}/v1/add --json '{"key": "a"}' -H 'Idempotency-Key: ${key}'`);
     expect(await add(8080, 'first')).toBe('{"result":1}\n');
-    await compose('kill tally-tally-0');
+    await compose('kill tally-host-0');
     expect(await add(8081, 'first')).toBe('{"result":1}\n');
     expect(await add(8081, 'second')).toBe('{"result":2}\n');
   });

@@ -8,7 +8,7 @@ import type { PlanDocument } from '../../../src/language/plan/document.ts';
 import { printYaml } from '../../../src/service/emit/deployment.ts';
 import { groupObjects } from '../../../src/service/emit/kubernetes.ts';
 import { describeGroup } from '../../../src/service/manage/kubernetes-platform.ts';
-import { withSpread } from '../../../src/service/manage/release.ts';
+import { hostsOfGroup, withSpread } from '../../../src/service/manage/release.ts';
 import { loadPlan } from '../../../src/tools/api/load.ts';
 import { integration } from '../../support/tiers.ts';
 import { managed } from '../manage/support/programs.ts';
@@ -173,7 +173,10 @@ describe('the operations guide on Kubernetes', integration, () => {
   test('never puts two members of a managed group into one zone', async () => {
     const plan = loadPlan(JSON.parse(await sandbox.run('cat plan.json')), 'plan.json');
     if (plan.kind === 'err') throw new Error('the plan does not load');
-    const { release, capacity } = withSpread(await managed(plan.value), { machines: 3, zones: 3 });
+    const { release, capacity, placement } = withSpread(await managed(plan.value), {
+      machines: 3,
+      zones: 3,
+    });
     const settings = {
       name: 'it',
       image: 'it',
@@ -183,7 +186,11 @@ describe('the operations guide on Kubernetes', integration, () => {
       storage: '1Gi',
       capacity,
     };
-    const group = describeGroup(settings, 'it-g2', { release, identity: 0 });
+    const group = describeGroup(settings, 'it-g2', {
+      release,
+      identity: 0,
+      hosts: hostsOfGroup(placement, 0),
+    });
     writeFileSync(
       join(sandbox.folder, 'group.yaml'),
       printYaml(...groupObjects({ ...settings, ...group })),

@@ -15,6 +15,8 @@ test.for(agreementProtocols)(`%s and its plan (seed ${seed})`, integration, (nam
 );
 
 test(`a log with markers (seed ${seed})`, integration, () => {
-  const design = { catalog: { isBatched: true, keys: null, reads: catalogReads } };
+  const design = {
+    catalog: { isBatched: true, hasGroups: false, keys: null, reads: catalogReads },
+  };
   return expectSameTicks('catalog', [designed(loadService('catalog'), design).program]);
 });

@@ -15,6 +15,7 @@ import {
   nodeArguments,
 } from '../../../src/service/emit/deployment.ts';
 import { kubernetesFiles } from '../../../src/service/emit/kubernetes.ts';
+import { namedHosts } from '../../../src/service/wire/named-hosts.ts';
 import { parsePeers } from '../../../src/service/wire/peers.ts';
 import { groupedVoting } from '../../support/grouped.ts';
 import { programOf } from '../../support/protocols.ts';
@@ -156,7 +157,10 @@ test('CPU requests follow the predicted utilization and the rate', () => {
 test('each Compose service mounts its own volume and credentials', () => {
   const yaml = composeFiles(deployment, '7:8')['compose.yaml'] ?? '';
   const { services } = parse(yaml);
-  for (const { name, node } of containersOf(deployment)) {
+  for (const {
+    name,
+    host: { name: node },
+  } of containersOf(deployment)) {
     expect(services[name].command).toContain(`--name=${node}`);
     expect(services[name].command).toContain('--functions=functions.mjs');
     expect(services[name].volumes).toMatchObject([
@@ -201,4 +205,24 @@ test('nodes wait for all their peers only on request', () => {
   const waiting = { ...deployment, waitsForPeers: true };
   expect(nodeArguments(waiting, 'gateway')).toContain('--wait-for-peers');
   expect(nodeArguments(deployment, 'gateway')).not.toContain('--wait-for-peers');
+});
+
+test('nodes that share a host share a pod, with a port and a folder each', () => {
+  const colocation = topology.nodes.map(({ member }) => member);
+  const hosts = namedHosts(topology, colocation);
+  const shared = describeDeployment({ roles, predicted }, topology, deployment, hosts);
+  const emitted = kubernetesFiles(shared, { namespace: null, rate: 4000, storage: '1Gi' });
+  const [{ spec } = {}] = manifests<StatefulSet>('StatefulSet', emitted);
+  expect(spec?.replicas).toBe(3);
+  expect(spec?.template.spec?.containers[0]?.args).toContain('--name=host-$(MEMBER)');
+  // Only `--cores` and `--zones` bind the scheduler.
+  expect(spec?.template.spec?.nodeSelector).toBeUndefined();
+  const { nodes } = JSON.parse(emitted['app/peers.json'] ?? '');
+  expect([nodes['myStore:2'].address, nodes['my_store:2/1'].address]).toEqual([
+    'no-host-2.no-host:7000',
+    'no-host-2.no-host:7002',
+  ]);
+  expect(emitted['volumes.sh']).toContain(
+    "'no-host-2 data/myStore-2/my_store-1 /data/node/my_store-2-1'",
+  );
 });

@@ -39,7 +39,7 @@ test('a plan on three hosts loses no write while each host hangs and dies', soak
     await run('paxos.ir', '--machines=3', '--rules=batch/commands', '-o', 'plan.json'),
   ).toMatchObject({ status: 0 });
   const { url, output, stop } = await served('plan.json');
-  expect(output()).toContain('3 processes for 13 nodes');
+  expect(output()).toContain('3 processes for 18 nodes');
   const written: number[] = [];
   let next = 0;
   const put = async (): Promise<number> => {

@@ -5,8 +5,7 @@ import { Prng } from '../../../src/base/prng.ts';
 import { activeGroups } from '../../../src/service/manage/admin.ts';
 import { balanced, spread } from '../../../src/service/manage/assignment.ts';
 import { Autoscaler, paysOff, wantedCapacity } from '../../../src/service/manage/autoscale.ts';
-import { withSpread } from '../../../src/service/manage/release.ts';
-import { withGroups } from '../../../src/tools/cli/input/target.ts';
+import { withGroups, withSpread } from '../../../src/service/manage/release.ts';
 import { soak } from '../../support/tiers.ts';
 import { MemoryDeployment } from './support/memory-deployment.ts';
 import { compiled, counters, repeat } from './support/programs.ts';
@@ -55,14 +54,14 @@ test('short bursts change nothing', () => {
 });
 
 test('a hot bucket gets a group to itself, and an even load moves nothing', () => {
-  const owners = spread(steady(0, 12), [1, 2, 3]);
-  expect(balanced(owners, steady(1, 12))).toEqual(owners);
-  const better = balanced(owners, [20, ...steady(1, 11)]);
+  const owners = spread(steady(0, 256), [1, 2, 3]);
+  expect(balanced(owners, steady(1, 256))).toEqual(owners);
+  const better = balanced(owners, [500, ...steady(1, 255)]);
   expect(better.filter((id) => id === better[0])).toHaveLength(1);
 });
 
 test('a deployment grows, isolates a hot key, and shrinks', soak, async () => {
-  const design = { counters: { isBatched: true, keys: null } };
+  const design = { counters: { isBatched: true, hasGroups: false, keys: null } };
   const one = { ...(await compiled(counters, undefined, design)), capacity: 600 };
   const placement = { machines: 3, zones: 3 };
   const deployment = new MemoryDeployment(withSpread(one, placement));

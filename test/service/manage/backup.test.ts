@@ -14,10 +14,9 @@ import {
 } from '../../../src/service/manage/backup.ts';
 import { planChange } from '../../../src/service/manage/change.ts';
 import type { Row } from '../../../src/service/manage/group-operator.ts';
+import { withGroups } from '../../../src/service/manage/release.ts';
 import { footprintsOf, requireRoom } from '../../../src/service/manage/room.ts';
 import { readStatus } from '../../../src/service/manage/status.ts';
-import type { Colocation } from '../../../src/service/runtime/supervisor/colocation.ts';
-import { withGroups } from '../../../src/tools/cli/input/target.ts';
 import { soak } from '../../support/tiers.ts';
 import { MemoryDeployment } from './support/memory-deployment.ts';
 import { compiled, counters, repeat } from './support/programs.ts';
@@ -104,20 +103,21 @@ test('no value can end a line of a backup', async () => {
 test('the fullest group or host decides whether data fits, and wide characters count twice', async () => {
   const { service } = (await compiled(counters)).release;
   const room = { memory: 132 * 2 ** 20, disk: 2 ** 30, sharesHosts: true };
-  const place = (first: string, buckets: readonly number[], colocation?: Colocation) => () => {
-    const rows = buckets.map((bucket): Row => ['cell', [bucket, first + 'x'.repeat(2 ** 20)]]);
-    requireRoom(
-      footprintsOf(rows, ([, [bucket]]) => Number(bucket)),
-      [2, 2, 3, 3],
-      room,
-      { colocation, service },
-    );
-  };
+  const place =
+    (first: string, buckets: readonly number[], sharesHosts = false) =>
+    () => {
+      const rows = buckets.map((bucket): Row => ['cell', [bucket, first + 'x'.repeat(2 ** 20)]]);
+      requireRoom(
+        footprintsOf(rows, ([, [bucket]]) => Number(bucket)),
+        [2, 2, 3, 3],
+        room,
+        { sharesHosts, service },
+      );
+    };
   expect(place('é', [0, 2])).not.toThrow();
   expect(place('é', [0, 1])).toThrow('7 MiB of memory for it, and has 4 MiB');
   expect(place('€', [0, 2])).toThrow('of memory');
-  expect(place('é', [0, 2], [0, 1, 2])).toThrow('A host would need about 7 MiB');
-  expect(place('é', [0, 2], [null, null, null, 0, 1])).not.toThrow();
+  expect(place('é', [0, 2], true)).toThrow('A host would need about 7 MiB');
 });
 
 test(

@@ -7,10 +7,9 @@ import { optimize } from '../../../src/index.ts';
 import { activeGroups, groupIn } from '../../../src/service/manage/admin.ts';
 import { planRestoration, restore, takeBackup } from '../../../src/service/manage/backup.ts';
 import { planChange, submitChange } from '../../../src/service/manage/change.ts';
-import { withSpread } from '../../../src/service/manage/release.ts';
+import { withGroups, withSpread } from '../../../src/service/manage/release.ts';
 import { readStatus } from '../../../src/service/manage/status.ts';
 import { loadPlan } from '../../../src/tools/api/load.ts';
-import { withGroups } from '../../../src/tools/cli/input/target.ts';
 import { root } from '../../support/files.ts';
 import { checkedOf, readImport } from '../../support/protocols.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
@@ -18,7 +17,7 @@ import { compartmentalized } from '../migrate/support.ts';
 import { MemoryDeployment } from './support/memory-deployment.ts';
 import { compiled, counters, managed, repeat, TicketChecker } from './support/programs.ts';
 
-const batched = { counters: { isBatched: true, keys: null } };
+const batched = { counters: { isBatched: true, hasGroups: false, keys: null } };
 
 /** Runs `change` while clients take tickets, and checks those. */
 async function underLoad(deployment: MemoryDeployment, change: () => Promise<void>): Promise<void> {
@@ -384,8 +383,7 @@ test('the controller rests after a large move', soak, async () => {
       await planRestoration(admin, { ...(await takeBackup(admin)), rows: [rows] }, null),
     );
     const applied = deployment.apply(target, { replace: ['g3'] });
-    const firstMove = () =>
-      /moved buckets 0-1 .*: 6,0\d\d rows in (\d+) ms/.exec(reports.join('\n'));
+    const firstMove = () => /moved bucket 0 .*: 6,0\d\d rows in (\d+) ms/.exec(reports.join('\n'));
     while (firstMove() === null) await admin.pause(1);
     const endedAt = admin.now();
     while (((await admin.read()).move?.lo ?? 0) === 0) await admin.pause(1);

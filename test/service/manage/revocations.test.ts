@@ -31,9 +31,9 @@ test('a restoration unites the revocations before it starts a group', async () =
     const publish = vi.spyOn(deployment, 'publishRevoked');
     const startGroup = deployment.start.bind(deployment);
     let publishedAtStart: unknown;
-    vi.spyOn(deployment, 'start').mockImplementation((id, release) => {
+    vi.spyOn(deployment, 'start').mockImplementation((id, release, hosts) => {
       if (id === 3) publishedAtStart ??= publish.mock.lastCall?.[0] ?? [];
-      return startGroup(id, release);
+      return startGroup(id, release, hosts);
     });
     const revoked = { certificates: ['02'], callers: ['bob', 'ann'] };
     await restore(admin, await planRestoration(admin, { ...backup, revoked }, null));

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { sum } from '../../../src/base/collections.ts';
 import { activeGroups } from '../../../src/service/manage/admin.ts';
-import { withGroups } from '../../../src/tools/cli/input/target.ts';
+import { withGroups } from '../../../src/service/manage/release.ts';
 import { MemoryDeployment } from './support/memory-deployment.ts';
 import { compiled } from './support/programs.ts';
 

@@ -32,13 +32,13 @@ test.each([['calibrate', '--out', 'no/such/model.json']])(
 );
 
 test(
-  'a machine limit below the original is refused before anything is measured',
+  'a machine limit that cannot keep the members apart is refused before anything is measured',
   soak,
   async () => {
     freshFolder();
     const { status, out, err } = await run('bench', 'voting.ir', '--machines', '2');
-    expect({ status, out }).toEqual({ status: 1, out: '' });
-    expect(err).toContain('no plan fits on 2 machines');
+    expect({ status, out }).toEqual({ status: 2, out: '' });
+    expect(err).toContain('at least `--machines 3`');
   },
 );
 

@@ -1,6 +1,7 @@
-/** The flags of `apply`, on a running service. */
+/** `apply` and `run` change a service that has data. */
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { served } from '../../service/client/deployment.ts';
 import { shippedSource } from '../../support/protocols.ts';
@@ -24,4 +25,48 @@ test('--mapping takes a version after its last `@`', soak, async () => {
   const version = /the mapping\s+converts:\s+(\w+)/.exec(mistyped.err)?.[1];
   expect(await apply(`to@entry.mjs@${version}`)).toMatchObject({ status: 0 });
   expect(await post('get', { k: 1 })).toMatchObject({ v: 'HELLO' });
+});
+
+const list = (index: number): string => `export default class List {
+  private items: string[] = [];
+  add(item: string): void {
+    this.items.push(item);
+  }
+  first(): string {
+    return this.items[${index}].toUpperCase();
+  }
+}`;
+
+test('a class without replicas is corrected on its data, and then replicated', soak, async () => {
+  freshFolder();
+  const first = { key: 'a' };
+  writeFileSync('list.ts', list(1));
+  const faulty = await served('list.ts');
+  await faulty.post('add', { key: 'a', item: 'milk' });
+  expect(await faulty.post('first', first)).toMatchObject({ status: 422 });
+  await faulty.stop();
+
+  writeFileSync('list.ts', list(0));
+  const corrected = await served('list.ts');
+  expect(await corrected.post('first', first)).toMatchObject({ result: 'MILK' });
+  writeFileSync('next.ts', list(0).replace('toUpperCase', 'trim'));
+  expect(await run('apply', 'next.ts', '--tolerate=1', '--folder=data')).toMatchObject({
+    status: 0,
+  });
+  await corrected.stop();
+
+  // The command is older than the applied version, so it must not undo that.
+  const resumed = await served('list.ts');
+  expect(resumed.output()).toContain('resumes with its own plan');
+  expect(await resumed.post('first', first)).toMatchObject({ result: 'milk' });
+});
+
+test('a folder of the previous format is refused untouched', async () => {
+  freshFolder();
+  mkdirSync('data/groups', { recursive: true });
+  writeFileSync('data/groups/g1.group', gzipSync(JSON.stringify({ identity: 1, release: {} })));
+  const { status, err } = await run('run', 'raft.ir', '--folder=data');
+  expect(status).toBe(4);
+  expect(err).toMatch(/earlier version.*optimize\s+backup.*optimize\s+restore/s);
+  expect(readdirSync('data', { recursive: true })).toEqual(['groups', 'groups/g1.group']);
 });

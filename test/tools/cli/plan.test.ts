@@ -304,7 +304,7 @@ test('a target without a machine limit uses as many machines as it needs', soak,
     target: 250_000,
   });
   const { out: text } = await run('voting.ir', '--machines', '3', '--no-save');
-  expect(text).toMatch(/^voting\.ir: no plan fits on 3 machines; the original is shown below\n/);
+  expect(text).toMatch(/^voting\.ir: .* on 3 machines \(the original needs 4\)\n/);
 });
 
 test.skipIf(!existsSync('/dev/full'))(

@@ -159,8 +159,8 @@ test.each(['sim', 'verify --seeds 1 --commands 1', 'run --for 1'])(
     });
     const missed = await withFlags('--latency 1');
     expect(missed).toMatchObject({ status: 1, err: expect.stringContaining('relax to --latency') });
-    const err = expect.stringContaining('relax to --machines 4');
-    expect(await withFlags('--machines 1')).toMatchObject({ status: 1, err });
+    const err = expect.stringContaining('at least `--machines 3`');
+    expect(await withFlags('--machines 1')).toMatchObject({ status: 2, err });
   },
 );
 

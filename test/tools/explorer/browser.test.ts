@@ -105,11 +105,11 @@ describe('in Chromium', integration, () => {
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, 'bench.json'), JSON.stringify({ ...bench, plan }));
     await cli('explore', 'latest', '--out', 'voting.html');
-    // Paxos is split into components here. Raft has its default plan, with batches and groups.
+    // Paxos is split into components here. Raft has batches and groups.
     const split = ['--model', 'published', '--no-partition', '--machines', '18'];
     await Promise.all([
       cli('explore', 'paxos.ir', ...split, '--out', 'paxos.html'),
-      cli('explore', 'raft.ir', '--out', 'raft.html'),
+      cli('explore', 'raft.ir', '--machines', '8', '--out', 'raft.html'),
     ]);
   }, 900_000);
 
@@ -222,10 +222,10 @@ describe('in Chromium', integration, () => {
   test('the keyboard steps through the trace, and plumbing is folded at first', async () => {
     await open('paxos.html');
     await show('Trace');
-    await button(/Step 1/).focus();
+    await button(/Step 2/).focus();
     await page.keyboard.press('ArrowRight');
     await see(/moves the work behind out from proposer to the new role proposerCollector/);
-    await see('proposerCollector', region('After step 2'));
+    await see('proposerCollector', region('After step 3'));
     await see('certified for runs of any length', region('Certificate'));
     await expectReadable();
     const changes = region('Changes');
@@ -233,10 +233,10 @@ describe('in Chromium', integration, () => {
     expect(await changes.textContent()).not.toContain('channel proposerLock');
     await changes.getByRole('checkbox').press('Space');
     await see('channel proposerLock', changes);
-    await button(/Step 3/).press('Enter');
+    await button(/Step 4/).press('Enter');
     await see('on 18 machines', page.locator('figcaption'));
     await page.reload();
-    await region('After step 3').waitFor();
+    await region('After step 4').waitFor();
   });
 
   test('a blocked rewrite is drawn on the source, with its edit', async () => {
@@ -254,10 +254,10 @@ describe('in Chromium', integration, () => {
     await expectReadable();
   });
 
-  test('a plan that does not fit has the verdict of the command line', async () => {
-    await cli('explore', 'voting.ir', '--machines', '1', '--out', 'unfit.html');
+  test('a plan that misses its target has the verdict of the command line', async () => {
+    await cli('explore', 'voting.ir', '--machines=4', '--target=900k', '--out', 'unfit.html');
     await open('unfit.html');
-    await see('no plan fits on 1 machine', page.locator('h1'));
+    await see('no plan reaches 900 k/s on 4 machines', page.locator('h1'));
   });
 
   test('a point of the front shows its plan', async () => {

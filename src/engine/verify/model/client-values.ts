@@ -4,6 +4,7 @@
  */
 
 import { defined } from '../../../base/assert.ts';
+import { isOperator } from '../../../language/ir/buckets.ts';
 import { expressionsIn } from '../../../language/ir/clause.ts';
 import { evaluateInteger, parameterValues } from '../../../language/ir/constant.ts';
 import { type Expression, subexpressions } from '../../../language/ir/expression.ts';
@@ -18,8 +19,10 @@ import { equalValues, type Fact, makeMap, makeSet, type Value } from '../../exec
 export function clientChannels(program: Program): readonly Channel[] {
   const isExternal = (role: string): boolean => roleNamed(program, role)?.external === true;
   const inputs = program.channels.filter(({ from, to }) => isExternal(from) && !isExternal(to));
+  // Moves have a model of their own, `protocols/moves/transfer.ir`.
+  const ofClients = inputs.filter(({ from }) => !isOperator(from));
   // A client may acknowledge only what it has received, so that is no command.
-  return inputs.filter((channel) => sessionOf(program, channel)?.ack !== channel);
+  return ofClients.filter((channel) => sessionOf(program, channel)?.ack !== channel);
 }
 
 /** Chooses the scalars and collection sizes from which a value of any type is built. */

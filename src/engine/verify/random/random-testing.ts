@@ -72,8 +72,8 @@ const shrunk = {
   faults: ['loss', 'duplicate', 'reorder', 'restart'],
 } as const;
 
-/** A program with templates gets one such run for this many other runs. */
-const seedsPerShrunk = 7;
+/** A program with templates gets one such run for this many others. One in four finds a wrong floor. */
+const seedsPerShrunk = 4;
 
 /** One run in this many checks the evaluator. It is coprime to the number of mixes, to meet them all. */
 const runsPerEvaluated = 5;

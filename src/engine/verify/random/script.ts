@@ -7,7 +7,7 @@
 import { defined } from '../../../base/assert.ts';
 import type { Prng } from '../../../base/prng.ts';
 import type { Channel, Program } from '../../../language/ir/program.ts';
-import { idsAhead, issuedIdMin } from '../../../language/ir/sessions.ts';
+import { idempotentIdMin, issuedIdMin } from '../../../language/ir/sessions.ts';
 import { memberCount } from '../../exec/topology.ts';
 import type { Fact } from '../../exec/value.ts';
 import { commandOn, drawKey } from '../../sim/workload.ts';
@@ -123,7 +123,7 @@ export function drawScript(
   const boundary = isDeclared || isRace ? 0 : prng.pick([0, 0.2, 0.5, 0.9]);
   const source = boundarySource(values, request.allowsExtremes && prng.chance(0.2), prng);
   const drawnId = prng.chance(boundary / 2) ? prng.pick(values.ints) : 0;
-  const isAhead = drawnId + request.commands > issuedIdMin && drawnId < issuedIdMin + idsAhead;
+  const isAhead = drawnId + request.commands > issuedIdMin && drawnId < idempotentIdMin;
   const firstId = isAhead && request.avoidsIdsAhead ? issuedIdMin - request.commands : drawnId;
   const draw: CommandDraw = { program, prng, clients, keys, boundary, source };
   const commands = drawCommands(draw, request, channels, firstId);

@@ -6,7 +6,9 @@
  * as a literal, ordered (`max<s, a>`, `index`), used in arithmetic, passed to a function, sent to a
  * client, or used to choose a partition.
  */
+
 import { repeatUntilStable } from '../../../base/collections.ts';
+import { isOperator } from '../../../language/ir/buckets.ts';
 import {
   type Atom,
   type Clause,
@@ -16,7 +18,13 @@ import {
 } from '../../../language/ir/clause.ts';
 import type { Expression } from '../../../language/ir/expression.ts';
 import type { Channel, Program, Role } from '../../../language/ir/program.ts';
-import { baseRole, channelNamed, roleNamed, visibleIn } from '../../../language/ir/schema.ts';
+import {
+  baseRole,
+  channelNamed,
+  roleNamed,
+  selectorsOf,
+  visibleIn,
+} from '../../../language/ir/schema.ts';
 import type { Column, Lattice, Type } from '../../../language/ir/type.ts';
 
 /**
@@ -41,11 +49,13 @@ function isHidden(program: Program, name: string, channel: Channel): boolean {
   const isExternal = (role: string): boolean => roleNamed(program, role)?.external === true;
   const holds = channel.columns.map((column) => holdsIds(program, name, column.type));
   if (channel.columns.some(({ type }) => ordersIds(program, name, type))) return false;
+  // No operator takes part in a search.
+  if (isOperator(channel.from) || isOperator(channel.to)) return true;
   if (isExternal(channel.from) && baseRole(program, channel.to) === name) return false;
   if (isExternal(channel.from) || isExternal(channel.to)) return !holds.includes(true);
   const ids = new Set(channel.columns.filter((_, at) => holds[at]).map((column) => column.name));
   const scope = { ids, meIsId: false };
-  return channel.route.every((expression) => kindOf(expression, scope) === 'other');
+  return selectorsOf(channel).every((expression) => kindOf(expression, scope) === 'other');
 }
 
 /** Returns whether the tables and clauses of `role` treat all ids of the role `name` alike. */

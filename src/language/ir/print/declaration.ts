@@ -86,6 +86,7 @@ export interface ChannelText {
   readonly flags: readonly string[];
   readonly dependencies: readonly DependencyText[];
   readonly route: readonly Expression[];
+  readonly group?: Expression | undefined;
   readonly method?: Method | undefined;
 }
 
@@ -97,6 +98,7 @@ export function channelPieces(channel: ChannelText): Pieces {
     ...enclosed(`channel ${channel.name}(`, channel.columns, ends),
     ...channel.flags,
     ...channel.dependencies,
+    ...(channel.group ? [`group (${printExpression(channel.group)})`] : []),
     ...route,
     ...(channel.method ? [`method ${JSON.stringify(JSON.stringify(channel.method))}`] : []),
   ];

@@ -9,10 +9,10 @@ import type { Expression } from '../../ir/expression.ts';
 import { printHead } from '../../ir/print/clause.ts';
 import { printExpression } from '../../ir/print/expression.ts';
 import type { Channel, Role } from '../../ir/program.ts';
-import { roleNamed, visibleIn } from '../../ir/schema.ts';
+import { isExternal, roleNamed, visibleIn } from '../../ir/schema.ts';
 import { entersFamily } from '../../ir/size.ts';
 import { tickDependences, unstratifiableCycles } from '../../ir/stratification.ts';
-import { type Column, printType } from '../../ir/type.ts';
+import { type Column, INT, printType } from '../../ir/type.ts';
 import { syntaxMessages } from '../messages.ts';
 import { columnExpectation } from './atom.ts';
 import { requireAtMost, requirePeriod } from './bounds.ts';
@@ -160,15 +160,22 @@ export function checkChannel(channel: Channel, context: Context): void {
   if (isPacked && role(channel.from)?.external === true) {
     diagnostics.push(syntaxMessages.report('IR0815', span, { name: channel.name }));
   }
-  if (entersFamily(program, channel)) {
-    const ends = { name: channel.name, from: channel.from, to: channel.to };
-    if (role(channel.from)?.external === true) {
-      diagnostics.push(syntaxMessages.report('IR0517', span, ends));
-    } else if (channel.columns[0]?.type.kind !== 'int') {
-      diagnostics.push(syntaxMessages.report('IR0518', span, ends));
-    }
-  }
+  checkGroupKey(channel, context);
   checkRoute(channel, to, context);
+}
+
+function checkGroupKey(channel: Channel, context: Context): void {
+  const { program, diagnostics } = context;
+  const { name, from, to, group, route, columns } = channel;
+  const span = declarationSpan(context, 'channel', name);
+  const report = (code: 'IR0517' | 'IR0518' | 'IR0519'): void => {
+    diagnostics.push(syntaxMessages.report(code, span, { name, from, to }));
+  };
+  if (!entersFamily(program, channel)) {
+    if (group !== undefined) report('IR0519');
+  } else if (isExternal(program, from) && (group === undefined || route.length > 0)) {
+    report('IR0517');
+  } else if (group === undefined && columns[0]?.type.kind !== 'int') report('IR0518');
 }
 
 function checkRoute(channel: Channel, to: Role | undefined, context: Context): void {
@@ -188,6 +195,10 @@ function checkRoute(channel: Channel, to: Role | undefined, context: Context): v
     infer(expression, environment);
     requireBound(erase(expression, context), known, 'route', context);
   }
+  if (channel.group === undefined) return;
+  const expected = { type: termOfType(context, INT), of: 'the key of a group', declared: null };
+  expectType(channel.group, expected, environment);
+  requireBound(erase(channel.group, context), known, 'route', context);
 }
 
 /** Cycles with more relations than this are abbreviated in the message. */

@@ -10,6 +10,7 @@ import {
 import { type Expression, subexpressions } from '../../ir/expression.ts';
 import { headExpressions } from '../../ir/pattern.ts';
 import type { Program, Role } from '../../ir/program.ts';
+import { selectorsOf } from '../../ir/schema.ts';
 import { syntaxMessages } from '../messages.ts';
 import { type Context, declarationSpan, localDeclarationSpan, spanOf } from './context.ts';
 
@@ -63,7 +64,7 @@ function declaredExpressions(program: Program): readonly Expression[] {
     ...program.parameters.map((parameter) => parameter.definition),
     ...program.functions.flatMap(({ body }) => (body === null ? [] : [body])),
     ...program.lattices.map((declaration) => declaration.merge),
-    ...program.channels.flatMap((channel) => channel.route),
+    ...program.channels.flatMap(selectorsOf),
     ...(program.workload?.commands ?? []).flatMap(({ send, until }) => [
       ...send.args,
       ...until.args,

@@ -193,6 +193,7 @@ function lowerChannel(item: ChannelItem, lowering: Lowering): Channel {
       ...(has('once') ? { once: true } : {}),
     },
     route: resolveAll(item.route, shadowing(own, lowering.names)),
+    ...(item.group && { group: resolveExpression(item.group, shadowing(own, lowering.names)) }),
   };
   lowering.names.spans.set(channel, item.span);
   lowering.declarations.set(`channel ${item.name.text}`, item.name.span);

@@ -65,7 +65,7 @@ const unboundHelp: Readonly<Record<UnboundUse, string>> = {
   argument: 'use it in a positive atom of the body, or define it with `x = ..`',
   delay: 'use only constants and parameters in a delay',
   fact: 'write a constant, or declare a parameter: `param NAME = ..`',
-  route: 'use only the columns of the channel in `by (..)`',
+  route: 'use only the columns of the channel in `by (..)` and `group (..)`',
   function: 'use only the parameters of the function and of the program',
   conclusion: 'use it in an atom of the body or of the conclusion',
 };

@@ -36,6 +36,7 @@ export type PlacementTable = {
   IR0516: { name: string; known: readonly string[] };
   IR0517: { name: string; from: string; to: string };
   IR0518: { name: string; from: string; to: string };
+  IR0519: { name: string; from: string; to: string };
 };
 
 export const placementMessages: MessageTable<PlacementTable> = {
@@ -208,20 +209,30 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0517: {
     title: 'channel from clients to a role with groups',
-    remedy: 'Send to a role without groups, which forwards the message.',
+    remedy: 'Add `group (e)`, and send to a role without partitions.',
     render: ({ name, from, to }) => ({
       message: `\`${name}\` goes from the external role \`${from}\` to \`${to}\`, which has groups`,
-      help: ['send it to a role without groups, which selects the group and forwards the message'],
+      help: [
+        `add \`group (e)\`, with an integer \`e\` over the columns; \`${to}\` must have no \`parts\``,
+      ],
     }),
   },
   IR0518: {
     title: 'missing group column',
-    remedy: 'Add a first `int` column that selects the group.',
+    remedy: 'Add `group (e)`, or a first `int` column that selects the group.',
     render: ({ name, from, to }) => ({
-      message: `\`${name}\` enters the groups of \`${to}\`, so its first column must be an \`int\``,
+      message: `\`${name}\` enters the groups of \`${to}\`, but selects none`,
       help: [
-        `add a first column \`g: int\` that selects the group, or give \`${from}\` the same \`groups\``,
+        `add \`group (e)\` or a first column \`g: int\`, or give \`${from}\` the same \`groups\``,
       ],
+    }),
+  },
+  IR0519: {
+    title: '`group` on a channel that enters no family',
+    remedy: 'Remove `group (e)`.',
+    render: ({ name, from, to }) => ({
+      message: `\`${name}\` cannot select a group, because \`${to}\` has none or those of \`${from}\``,
+      help: ['remove `group (..)`'],
     }),
   },
 };

@@ -346,7 +346,7 @@ function parseChannel(c: Cursor): ChannelItem | null {
     : c.report(syntaxMessages.report('IR0119', described.span, {}));
 }
 
-type ChannelOptions = Pick<ChannelItem, 'flags' | 'dependencies' | 'route'>;
+type ChannelOptions = Pick<ChannelItem, 'flags' | 'dependencies' | 'route' | 'group'>;
 
 /** The flags of a channel. */
 export const flagNames: readonly FlagName[] = [
@@ -362,28 +362,32 @@ export const flagNames: readonly FlagName[] = [
 function parseChannelOptions(c: Cursor): ChannelOptions | null {
   const flags: ChannelItem['flags'][number][] = [];
   const dependencies: ChannelItem['dependencies'][number][] = [];
-  let route: ChannelItem['route'] = [];
-  let routed: Span | null = null;
-  for (;;) {
+  let route: ChannelItem['route'] | null = [];
+  let group: ChannelItem['group'] | null;
+  const seen = new Map<string, Span>();
+  const atOption = (flag: 'by' | 'group'): boolean => {
+    if (!c.isWord(flag)) return false;
+    const first = seen.get(flag);
+    if (first) c.report(syntaxMessages.report('IR0113', c.currentSpan(), { flag, first }));
+    seen.set(flag, c.currentSpan());
+    return true;
+  };
+  while (route !== null && group !== null) {
     if (atDependency(c)) {
       const dependency = parseDependency(c);
       if (dependency === null) return null;
       dependencies.push(dependency);
-    } else if (c.isWord('by')) {
-      if (routed !== null) {
-        c.report(syntaxMessages.report('IR0113', c.currentSpan(), { flag: 'by', first: routed }));
-      }
-      routed = c.currentSpan();
-      const by = parseRoute(c);
-      if (by === null) return null;
-      route = by;
-    } else {
+    } else if (atOption('by')) route = parseRoute(c);
+    else if (atOption('group')) group = parseGroupKey(c);
+    else {
       const name = flagNames.find((flag) => c.isWord(flag));
-      if (name === undefined) return endsChannelOptions(c) ? { flags, dependencies, route } : null;
+      if (name === undefined)
+        return endsChannelOptions(c) ? { flags, dependencies, route, group } : null;
       addFlag(c, flags, name);
       c.advance();
     }
   }
+  return null;
 }
 
 function parseRoute(c: Cursor): ChannelItem['route'] | null {
@@ -392,6 +396,14 @@ function parseRoute(c: Cursor): ChannelItem['route'] | null {
   if (!c.expect('(')) return null;
   const route = c.descend(() => parseExpressions(c));
   return route !== null && close(c, ')', 'this `by`', opened) ? route : null;
+}
+
+function parseGroupKey(c: Cursor): ChannelItem['group'] | null {
+  c.advance();
+  const opened = c.currentSpan();
+  if (!c.expect('(')) return null;
+  const key = c.descend(() => parseExpression(c));
+  return key !== null && close(c, ')', 'this `group`', opened) ? key : null;
 }
 
 /** The flags that say whether a channel loses or duplicates messages. */
@@ -411,7 +423,7 @@ function addFlag(c: Cursor, flags: ChannelItem['flags'][number][], name: FlagNam
 function endsChannelOptions(c: Cursor): boolean {
   if (c.kind() === 'end' || isItemStart(c) || c.kind() !== 'name' || c.atClause()) return true;
   const found = c.word();
-  const nearest = nearestName(found, [...flagNames, 'key', 'fd', 'by']);
+  const nearest = nearestName(found, [...flagNames, 'key', 'fd', 'by', 'group']);
   if (nearest === undefined) return true;
   c.unexpected('a channel flag', `did you mean \`${nearest}\`?`);
   return false;

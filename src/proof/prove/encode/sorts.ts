@@ -35,10 +35,19 @@ export function sortOf(type: Type): Sort {
 
 /**
  * Coerces a term to a sort through an uninterpreted function, if the sorts differ. This is needed
- * where a lattice column is used as a value of its element type.
+ * where a lattice column is used as a value of its element type, and for `[]`, which has no type. A
+ * tuple keeps the items whose sorts agree.
  */
 export function coerce(of: Term, sort: Sort): Term {
-  return sameSort(of.sort, sort) ? of : uninterpreted('as a value of', [of], sort);
+  if (sameSort(of.sort, sort)) return of;
+  const length = of.sort.kind === 'datatype' ? of.sort.items.length : -1;
+  if (sort.kind !== 'datatype' || sort.items.length !== length) {
+    return uninterpreted('as a value of', [of], sort);
+  }
+  return smt.tuple(
+    sort,
+    sort.items.map((item, index) => coerce(smt.field(of, index), item)),
+  );
 }
 
 /** Returns the sort of an operator's operands, or null for a comparison, which accepts any sort. */

@@ -11,6 +11,8 @@ export interface Declarations {
   readonly sorts: readonly string[];
   /** In dependency order: a datatype follows those that its fields use. */
   readonly datatypes: readonly DatatypeSort[];
+  /** The names of the datatypes that some term constructs or takes apart. */
+  readonly opened: readonly string[];
   /** Constants are functions without parameters. */
   readonly functions: readonly FunctionSymbol[];
 }
@@ -19,12 +21,14 @@ export function collectDeclarations(terms: readonly Term[]): Declarations {
   const sorts = new Set<string>();
   const datatypes = new Map<string, DatatypeSort>();
   const functions = new Map<string, FunctionSymbol>();
+  const opened = new Set<string>();
   const seen = new Set<Compound>();
   for (const term of terms) {
     const collect = (inside: Term): void => {
       addSort(inside.sort, sorts, datatypes);
       if (inside.kind !== 'compound') return;
       const { operator } = inside;
+      if (operator.kind === 'construct' || operator.kind === 'field') opened.add(operator.tag);
       if (operator.kind === 'apply') addFunction(operator.function, sorts, datatypes, functions);
       if (operator.kind === 'forall' || operator.kind === 'exists') {
         for (const bound of operator.variables) addSort(bound.sort, sorts, datatypes);
@@ -39,6 +43,7 @@ export function collectDeclarations(terms: readonly Term[]): Declarations {
   return {
     sorts: [...sorts],
     datatypes: [...datatypes.values()],
+    opened: [...opened],
     functions: [...functions.values()],
   };
 }

@@ -8,7 +8,11 @@ import { createNames, type Names } from './names.ts';
 export function printDeclarations(declarations: Declarations, names: Names): readonly string[] {
   return [
     ...declarations.sorts.map((name) => `(declare-sort ${names.sort({ kind: 'named', name })} 0)`),
-    ...declarations.datatypes.map((datatype) => printDatatype(datatype, names)),
+    ...declarations.datatypes.map((datatype) =>
+      declarations.opened.includes(datatype.name)
+        ? printDatatype(datatype, names)
+        : `(declare-sort ${names.sort(datatype)} 0)`,
+    ),
     ...declarations.functions.map((symbol) => {
       const parameters = symbol.parameters.map(names.sort).join(' ');
       return `(declare-fun ${names.function(symbol)} (${parameters}) ${names.sort(symbol.result)})`;

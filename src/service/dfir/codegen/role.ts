@@ -5,7 +5,7 @@ import { constantIn } from '../../../language/ir/constant.ts';
 import type { Expression } from '../../../language/ir/expression.ts';
 import type { Program, Role } from '../../../language/ir/program.ts';
 import { baseRole, roleNamed } from '../../../language/ir/schema.ts';
-import { entersFamily, groupsOf, partitionsOf } from '../../../language/ir/size.ts';
+import { groupKeyOf, groupsOf, partitionsOf } from '../../../language/ir/size.ts';
 import { printType } from '../../../language/ir/type.ts';
 import { type ClauseCode, emitClause } from './clause.ts';
 import { borrowed, type Code, emitExpression, itemOf, owned } from './expression.ts';
@@ -301,24 +301,31 @@ function emitInitialFacts(context: RoleContext): Lines {
 /** Emits `Outgoing::partition` for the message `row`. It includes a group that `row` selects. */
 function emitPart(context: RoleContext, outbox: Outbox): string {
   const { program } = context;
-  const partition = emitRoute(context, outbox);
-  if (!entersFamily(program, outbox.channel)) return partition;
-  const { to } = outbox.channel;
-  const selector = itemOf(rowCode('row', outbox), 0).text;
-  const group = `partition((${selector},), ${groupsOf(program, to)})`;
-  return `${partition}.map(|part: u32| ${group} * ${partitionsOf(program, to)} + part)`;
+  const { route, to } = outbox.channel;
+  const partitions = partitionsOf(program, to);
+  const partition = emitSelection(context, outbox, route, partitions);
+  const key = groupKeyOf(program, outbox.channel);
+  if (key === null) return partition;
+  const group = emitSelection(context, outbox, [key], groupsOf(program, to));
+  return `${group}.zip(${partition}).map(|(group, part): (u32, u32)| group * ${partitions} + part)`;
 }
 
-/** Emits the partition that receives the message `row`, or `None` if it has none. */
-function emitRoute(context: RoleContext, outbox: Outbox): string {
-  const { columns, route, to } = outbox.channel;
-  const count = partitionsOf(context.program, to);
+/** Emits the one of `count` receivers that the key of `row` selects, or `None` if it has none. */
+function emitSelection(
+  context: RoleContext,
+  outbox: Outbox,
+  key: readonly Expression[],
+  count: number,
+): string {
   if (count === 1) return 'Some(0)';
-  if (route.length === 0) return 'None';
+  if (key.length === 0) return 'None';
   const variables = new Map(
-    columns.map(({ name }, column) => [name, itemOf(rowCode('row', outbox), column)]),
+    outbox.channel.columns.map(({ name }, column) => [
+      name,
+      itemOf(rowCode('row', outbox), column),
+    ]),
   );
-  const { text, canFail } = emitAll(context, route, [], variables);
+  const { text, canFail } = emitAll(context, key, [], variables);
   return canFail
     ? `attempt(|| Ok(partition(${text}, ${count}))).ok()`
     : `Some(partition(${text}, ${count}))`;

@@ -1,4 +1,4 @@
-/** Puts the nodes of a program that has no plan on as few hosts as its fault budget allows (ADR 67). */
+/** Decides which nodes share a host, and starts those hosts (ADR 67). */
 
 import { join } from 'node:path';
 import { wireTopology } from '../../../engine/exec/topology.ts';
@@ -6,14 +6,15 @@ import type { Program } from '../../../language/ir/program.ts';
 import { Host } from './child.ts';
 import type { DeploymentOptions } from './deployment-options.ts';
 
-/** The number of each node's host, by node index. A node with null has a process to itself. */
-export type Colocation = readonly (number | null)[];
+/** The number of each node's host, by node index. It is empty if no host is shared. */
+export type Colocation = readonly number[];
 
 /**
  * Follows the hosts of a plan. Without those, host N gets member N of every role, so its loss costs
  * each role one member at most.
  */
-export function colocate(program: Program, hosts: Program['hosts'] = program.hosts): Colocation {
+export function colocate(program: Program): Colocation {
+  const { hosts } = program;
   return wireTopology(program, {}).nodes.map(
     ({ name, member }) => hosts?.findIndex((nodes) => nodes.includes(name)) ?? member,
   );
@@ -31,26 +32,21 @@ export class HostPool {
     this.#options = options;
   }
 
-  /**
-   * Returns the option `hostOf` of a group. `shift` rotates its members over the hosts, because every
-   * log tends to elect the same member. Groups with different values of `prefix` share no host.
-   */
-  place(
-    colocation: Colocation,
-    shift: number = 0,
-    prefix: string = '',
-  ): DeploymentOptions['hostOf'] {
-    const count = 1 + Math.max(...colocation.map((host) => host ?? 0));
+  /** Returns the option `hostOf` of a group. The hosts of an `owner` are apart from all others. */
+  place(colocation: Colocation, owner: string | null = null): DeploymentOptions['hostOf'] {
     return ({ index }) => {
-      const host = colocation[index] ?? null;
-      return host === null ? null : this.#named(`${prefix}host-${(host + shift) % count}`);
+      const host = colocation[index];
+      if (host === undefined) return null;
+      return owner === null
+        ? this.#named(`host-${host}`, sharedHostFlags)
+        : this.#named(`${owner}-host-${host}`, []);
     };
   }
 
-  #named(name: string): Host {
+  #named(name: string, ownFlags: readonly string[]): Host {
     const logFile = join(this.#options.folder, 'logs', `${name}.log`);
     const { entry, execArgv } = this.#options;
-    const flags = [...sharedHostFlags, ...(execArgv ?? process.execArgv)];
+    const flags = [...ownFlags, ...(execArgv ?? process.execArgv)];
     const host = this.#hosts.get(name) ?? new Host({ entry, logFile, execArgv: flags });
     this.#hosts.set(name, host);
     return host;

@@ -9,7 +9,7 @@ import { defined } from '../../../base/assert.ts';
 import { counted } from '../../../base/counted.ts';
 import { memberCount, type Topology, wireTopology } from '../../../engine/exec/topology.ts';
 import type { Program } from '../../../language/ir/program.ts';
-import { roleNamed } from '../../../language/ir/schema.ts';
+import { clientRoles, roleNamed } from '../../../language/ir/schema.ts';
 import type { Credentials } from '../../wire/identity.ts';
 import type { PeerEntry } from '../../wire/peers.ts';
 import { planHash } from '../../wire/plan-hash.ts';
@@ -273,8 +273,7 @@ export class Supervisor {
         each.credentials = await authority.issueNode(each.identity.name);
       for (const [name, ids] of defaultClients(topology, clients))
         await authority.issueClient(name, ids);
-      const externals = topology.program.roles.filter(({ external }) => external);
-      const all = externals.map(({ name: role }) => {
+      const all = clientRoles(topology.program).map(({ name: role }) => {
         return { role, first: 0, count: memberCount(topology.program, role, clients) };
       });
       if (all.length > 0) this.#credentials = await authority.issueClient(null, all);

@@ -141,8 +141,8 @@ export const processCommands: readonly CommandSpec[] = [
   {
     name: 'node',
     summary: 'run one process of a deployment',
-    description: `Runs one node of a plan or a program until SIGTERM, with no supervisor. Nodes may
-      start in any order, on any machines.`,
+    description: `Runs one node of a plan or a program until SIGTERM, with no supervisor. If nodes
+      share hosts, the name host-N runs all those of one. Nodes may start in any order, on any machines.`,
     arguments: planOrProgram,
     everyday: [
       { name: 'name', isRequired: true },

@@ -10,11 +10,12 @@ import { nameList } from '../../../base/quoted.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { wireTopology } from '../../../engine/exec/topology.ts';
 import { writePlan } from '../../../language/plan/codec.ts';
+import { bindingPlacement } from '../../../language/plan/machines.ts';
 import { rolesWithoutSpare } from '../../../language/plan/survival.ts';
-import { bindingPlacement } from '../../../language/plan/wording.ts';
 import { rustVersionMin, standaloneProject } from '../../../service/dfir/project.ts';
 import { composeFiles } from '../../../service/emit/compose.ts';
 import {
+  containersOf,
   type Deployment,
   describeDeployment,
   dnsLabel,
@@ -33,14 +34,17 @@ import type { Target } from '../../../service/manage/release.ts';
 import { defaultClients } from '../../../service/runtime/authority.ts';
 import { makeFolder } from '../../../service/runtime/make-folder.ts';
 import { collectorFlags } from '../../../service/runtime/supervisor/child.ts';
+import { namedHosts } from '../../../service/wire/named-hosts.ts';
 import { missingFunctions } from '../../api/external-functions.ts';
 import type { LoadedPlan } from '../../api/load.ts';
 import { compilerAssets, imageBundleFolders } from '../../api/shipped-folder.ts';
+import { processesOf } from '../../api/target.ts';
 import { EXIT } from '../exit-status.ts';
 import { type Failure, inputError } from '../failure.ts';
 import { readExterns } from '../input/dfir-engine.ts';
 import { checkWritableFolder, exists, isDirectory, writeFailure } from '../input/files.ts';
-import { processesOf, targetOf } from '../input/target.ts';
+import { colocationOf } from '../input/read-program.ts';
+import { targetOf } from '../input/target.ts';
 import { commandMessages } from '../messages.ts';
 import { readEngine } from '../options/engine.ts';
 import {
@@ -119,7 +123,7 @@ export async function emitDeployment(
   }
   const functionsFile =
     flags.functions === undefined ? null : `functions${extname(flags.functions)}`;
-  const first = whyEmittedFixed(format, flags) ?? (await targetOf(plan, {}));
+  const first = whyEmittedFixed(format, flags) ?? (await targetOf(plan));
   const autoscaling = await readAutoscaling(flags, first);
   if (autoscaling.kind === 'err') return autoscaling;
   const { autoscale, machines, model } = flags;
@@ -160,6 +164,7 @@ export async function emitDeployment(
       isCompiled,
       waitsForPeers: flags.waitForPeers === true,
     },
+    isCompiled ? [] : namedHosts(topology, colocationOf(plan)),
   );
   const user = `${process.getuid?.() ?? USER_ID}:${process.getgid?.() ?? USER_ID}`;
   const fixedFiles = () =>
@@ -315,9 +320,11 @@ function report(
 ): string {
   const { topology, gateway, image } = deployment;
   const { columns } = stream;
+  const containers = containersOf(deployment).length;
+  const inHosts = containers < topology.nodes.length ? ` in ${counted(containers, 'host')}` : '';
   const nodes =
     typeof first === 'string'
-      ? counted(topology.nodes.length, 'node')
+      ? counted(topology.nodes.length, 'node') + inHosts
       : `a controller, ${counted(processesOf(first), 'node')}`;
   const verdict = `${out} deploys ${nodes} and ${counted(deployment.gatewayIdentities.length, 'gateway')}`;
   const essential = rolesWithoutSpare(topology.program);

@@ -3,9 +3,11 @@
 import { err, map, ok, type Result } from '../../../base/result.ts';
 import type { ExternalFunctions } from '../../../engine/exec/functions.ts';
 import type { Program } from '../../../language/ir/program.ts';
+import { isReplicated } from '../../../language/ir/schema.ts';
 import type { SourceTypes } from '../../../language/ir/type.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
 import { contractOf } from '../../../language/syntax/load.ts';
+import { type Colocation, colocate } from '../../../service/runtime/supervisor/colocation.ts';
 import type { Lineage } from '../../../service/runtime/volume.ts';
 import { missingFunctions } from '../../api/external-functions.ts';
 import { loadLawful, type Texts } from '../../api/load.ts';
@@ -96,4 +98,11 @@ export async function loadInput(
   showDiagnostics(terminal.err, loaded.value.warnings, source);
   const texts = { running: loaded.value, original: loaded.value };
   return ok({ ...loaded.value, texts, original: loaded.value.program, steps: [] });
+}
+
+/** Nodes share hosts as the plan says. Without a plan, those of a replicated program do. */
+export function colocationOf({ program, document, texts }: Omit<Loaded, 'steps'>): Colocation {
+  const isShared =
+    document === undefined ? isReplicated(texts.original.written) : program.hosts !== undefined;
+  return isShared ? colocate(program) : [];
 }

@@ -4,9 +4,11 @@
 
 import { costModels } from '../../../../cost-models/index.ts';
 import { rules as flatRules, serviceRules } from '../../../../rules/index.ts';
+import { partitionGroups } from '../../../../rules/partition/groups/rule.ts';
 import { defaultLimits } from '../../../base/limits.ts';
 import { sortedStrings } from '../../../base/order.ts';
 import { err, mapErr, ok, type Result } from '../../../base/result.ts';
+import { BUCKETS_RULE } from '../../../language/ir/design.ts';
 import type { Objective, Zones } from '../../../language/plan/document.ts';
 import { zonesMax } from '../../../language/plan/machines.ts';
 import type { CostModel } from '../../../optimizer/extract/cost-model.ts';
@@ -96,7 +98,9 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
   return ok({
     objective,
     rules: rules.rules.filter((rule) => flags.consistency !== 'linearizable' || !replicates(rule)),
-    serviceRules: rules.serviceRules.filter(({ keys }) => flags.partition !== false || !keys),
+    serviceRules: rules.serviceRules.filter(
+      (rule) => flags.partition !== false || rule !== partitionGroups,
+    ),
     limits: searchLimits,
     set,
     seed,
@@ -146,8 +150,8 @@ const allRules = [...serviceRules, ...flatRules];
 const objectives: readonly Objective[] = ['throughput', 'latency', 'machines', 'dollars'];
 
 /**
- * Parses a comma-separated list of rule names, rule families, `all` and `published`. Equations are
- * always included.
+ * Parses a comma-separated list of rule names, rule families, `all` and `published`. Equations and
+ * buckets are always included.
  */
 export function readRules(text: string): Parsed<Required<Pick<Job, 'rules' | 'serviceRules'>>> {
   const names = text
@@ -173,7 +177,7 @@ export function readRules(text: string): Parsed<Required<Pick<Job, 'rules' | 'se
   const isNamed = (rule: Rule | ServiceRule): boolean => names.some((name) => matches(rule, name));
   return ok({
     rules: flatRules.filter((rule) => rule.kind === 'equation' || isNamed(rule)),
-    serviceRules: serviceRules.filter(isNamed),
+    serviceRules: serviceRules.filter((rule) => rule.name === BUCKETS_RULE || isNamed(rule)),
   });
 }
 

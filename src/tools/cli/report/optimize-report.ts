@@ -17,9 +17,8 @@ import type {
   PlanDocument,
   Requirement,
 } from '../../../language/plan/document.ts';
-import { hostsOf, sharesHosts } from '../../../language/plan/machines.ts';
+import { bindingPlacement, hostsOf, sharesHosts } from '../../../language/plan/machines.ts';
 import {
-  bindingPlacement,
   failureText,
   gainText,
   isChanged,

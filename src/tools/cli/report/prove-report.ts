@@ -43,6 +43,7 @@ export function planReport(
     ...limited('Mismatch', mismatches, 3),
     ...limited('Not proved', problems('uncertified'), 7),
     ...field('Log', logs.map(logText), stream.columns),
+    ...field('Directory', proofs.directory ? [logText(proofs.directory)] : [], stream.columns),
     ...limited('Assumes', assumptions, 4),
     ...field('Next', proofs.verdict === 'refuted' ? [advice] : [], stream.columns),
     ...(verbose ? [...table, ...detailLines(proofs, stream)] : limitLines(table, 14, 2)),

@@ -22,9 +22,10 @@ import { partitionOf } from '../../../../src/engine/exec/route.ts';
 import { compilePartitionKey } from '../../../../src/engine/exec/topology.ts';
 import type { Fact } from '../../../../src/engine/exec/value.ts';
 import { constantIn } from '../../../../src/language/ir/constant.ts';
+import { int } from '../../../../src/language/ir/expression.ts';
 import type { Program } from '../../../../src/language/ir/program.ts';
 import { roleNamed } from '../../../../src/language/ir/schema.ts';
-import { entersFamily, groupsOf } from '../../../../src/language/ir/size.ts';
+import { groupKeyOf, groupsOf } from '../../../../src/language/ir/size.ts';
 import type { Column } from '../../../../src/language/ir/type.ts';
 import { ByteWriter } from '../../../../src/service/wire/byte-writer.ts';
 import { type FactCodec, factCodec } from '../../../../src/service/wire/fact-codec.ts';
@@ -191,8 +192,9 @@ export class Script {
     const parts = roleNamed(program, channel.to)?.parts;
     const count = parts == null ? 1 : constantIn(program, parts);
     const key = count === 1 ? [] : compilePartitionKey(program, channel, functions)(fact);
-    const groups = entersFamily(program, channel) ? groupsOf(program, channel.to) : 1;
-    const group = partitionOf(fact.slice(0, 1), groups);
+    const route = [groupKeyOf(program, channel) ?? int(0)];
+    const groupKey = compilePartitionKey(program, { ...channel, route }, functions)(fact) ?? [0];
+    const group = partitionOf(groupKey, groupsOf(program, channel.to));
     const partition = key === null ? '?' : group * count + partitionOf(key, count);
     return `send:${index}:${destination}:${partition}:${this.#hex(channel.columns, fact)}`;
   }

@@ -4,15 +4,13 @@ import { defined } from '../../../../src/base/assert.ts';
 import { OPERATOR } from '../../../../src/language/ir/buckets.ts';
 import { dropUnusedVariables, mapClauses } from '../../../../src/language/ir/edit.ts';
 import { printProgram } from '../../../../src/language/ir/print/program.ts';
-import { Buckets, bucketTemplates } from '../../../../src/language/replication/buckets.ts';
+import { Buckets } from '../../../../src/language/replication/buckets.ts';
 import { finishExpansion, type TemplateName } from '../../../../src/language/replication/expand.ts';
 import { Expansion } from '../../../../src/language/replication/expansion.ts';
 import { addSessions } from '../../../../src/language/replication/once.ts';
 import { format } from '../../../../src/language/syntax/format.ts';
-import { parseWithImports } from '../../../../src/language/syntax/link.ts';
-import { checkLinked } from '../../../../src/language/syntax/load.ts';
 import { mutated } from '../../../support/log-mutants.ts';
-import { readImport } from '../../../support/protocols.ts';
+import { checkedOf, readImport } from '../../../support/protocols.ts';
 
 const header = `// A counter whose bucket moves to a second group, while clients retry at both:
 //
@@ -128,12 +126,14 @@ invariant neverLost: latestMove(e, Dropped), latestMove(e, p) => p != Cancelled
 const phases = ['Cancelled', 'Copying', 'Released', 'Dropped', 'Receiving', 'Adopted'];
 
 export function moveModel(): string {
-  const { loaded } = checkLinked(
-    parseWithImports({ name: 'transfer.ir', text: counter }, readImport, bucketTemplates),
-    { pages: 1 },
-  );
-  if (loaded.kind === 'err') throw new Error(loaded.error[0]?.message);
-  const { written, library } = loaded.value;
+  const load = (text: string, set = {}) =>
+    checkedOf({ name: 'transfer.ir', text }, { set, readImport });
+  const { written } = load(counter);
+  const { library } = load(`${counter}\nreplicate all`, {
+    pages: 1,
+    fixedBuckets: 0,
+    idsAhead: 2 ** 52,
+  });
   const template = (name: TemplateName) => defined(library.templates.get(name), 'it is linked');
   const expansion = new Expansion(written, new Set());
   const role = expansion.role('group');
@@ -160,7 +160,7 @@ export function moveModel(): string {
   const printed = printProgram(mapClauses(finishExpansion(expansion).program, dropUnusedVariables))
     .replaceAll(OPERATOR, 'operator')
     // Only a role without keys falls silent with its bucket, and the model stands for the others too.
-    .replaceAll(', owns(_)', '')
+    .replaceAll(', isOwner()', '')
     .replace(/^channel stage_\w+\([^-]*-> group\n/gm, '')
     .replace(/^role operator.*(\n\})?/m, operator)
     .replace(/pageTaken@o\((id, \w+)\) :~/g, 'hasTaken(o, $1) :+')

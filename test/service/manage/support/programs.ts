@@ -5,10 +5,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compileClass } from '../../../../src/frontends/class/compile.ts';
 import type { Design } from '../../../../src/language/ir/design.ts';
+import { printProgram } from '../../../../src/language/ir/print/program.ts';
+import { onlyRoleOf } from '../../../../src/language/replication/movable.ts';
 import type { Client } from '../../../../src/service/client/client.ts';
 import type { Target } from '../../../../src/service/manage/release.ts';
+import { loadDirectory } from '../../../../src/tools/api/directory.ts';
+import { bucketKeysOf } from '../../../../src/tools/cli/input/bucket-keys.ts';
 import { type Deployable, targetOf } from '../../../../src/tools/cli/input/target.ts';
 import { checkedOf, readImport } from '../../../support/protocols.ts';
+import { designed } from '../../../support/services.ts';
 
 /** Each key has a counter. Its tickets show any command that is lost or executed twice. */
 export const counters: string = `role client external
@@ -29,7 +34,7 @@ workload {
 }`;
 
 export async function managed(plan: Deployable): Promise<Target> {
-  const target = await targetOf(plan, {});
+  const target = await targetOf(plan);
   if (typeof target === 'string') throw new Error(target);
   return target;
 }
@@ -42,19 +47,21 @@ export function compiled(
   replication = 'raft tolerating 0',
   design: Design = {},
 ): Promise<Target> {
-  const compile = (): Promise<Target> => {
+  const compile = async (): Promise<Target> => {
     const source = { name: 'test.ir', text: `${text}\nreplicate all by ${replication}\n` };
     const checked = checkedOf(source, { readImport });
-    const document = {
-      design,
-      program: { parameters: {} },
-      cost: {},
-      plan: { roles: [], predicted: { throughput: 0 } },
-    };
-    return managed({
-      texts: { running: checked, original: checked },
-      document,
-    } as unknown as Deployable);
+    const role = onlyRoleOf(checked.written);
+    const keys = role === null ? null : await bucketKeysOf(checked);
+    const direct = { isBatched: false, hasGroups: false };
+    const keyed = role === null ? design : { [role]: { ...direct, ...design[role], keys } };
+    const base = designed(checked, keyed);
+    const ir = printProgram(base.program);
+    const f = Math.min(...(base.program.display?.tolerated ?? []).map(([, count]) => count));
+    const directory = printProgram(loadDirectory(f).base.program);
+    const plan = { roles: [], predicted: { throughput: 0 } };
+    const document = { design: keyed, ir, directory, cost: {}, plan };
+    const texts = { running: base, original: checked, base };
+    return managed({ texts, document } as unknown as Deployable);
   };
   const key = JSON.stringify([text, replication, design]);
   const target = targets.get(key) ?? compile();

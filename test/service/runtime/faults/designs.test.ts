@@ -13,10 +13,10 @@ const entry = compiledPath('src/service/runtime/host-process.ts');
 const keys = { put: [2], remove: [2], get: [2], cell: [0] };
 
 describe.each([
-  ['paxos', 'node', { isBatched: true, keys }, soak],
-  ['raft', 'node', { isBatched: true, keys }, soak],
-  ['raft', 'both', { isBatched: true, keys: null }, integration],
-  ['paxos', 'both', { isBatched: true, keys }, integration],
+  ['paxos', 'node', { isBatched: true, hasGroups: true, keys }, soak],
+  ['raft', 'node', { isBatched: true, hasGroups: true, keys }, soak],
+  ['raft', 'both', { isBatched: true, hasGroups: false, keys: null }, integration],
+  ['paxos', 'both', { isBatched: true, hasGroups: true, keys }, integration],
 ] as const)('%s on the engines (%s), as %j', (name, engines, design, tier) => {
   test(`stays linearizable while members are killed (seed ${seed})`, tier, async () => {
     const { program } = designed(checkedOf(shippedSource(name)), { store: design });

@@ -135,7 +135,7 @@ test(
   async () => {
     freshFolder();
     const { post, output } = await served('raft.ir');
-    expect(output()).toContain('3 processes for 6 nodes');
+    expect(output()).toContain('3 processes for 11 nodes');
     const pids = pidsOf('g1', 'g2');
     await post('put', { k: 1, v: 'hello' });
     const applied = await run('apply', 'raft.ir', '--folder=data', '--groups=2', '--replace=g2');

@@ -11,12 +11,12 @@ import {
 } from '../../../../service/manage/admin.ts';
 import { type Change, planChange, submitChange } from '../../../../service/manage/change.ts';
 import { moveText } from '../../../../service/manage/controller.ts';
-import { Refusal, type Target } from '../../../../service/manage/release.ts';
+import { Refusal, type Target, withGroups } from '../../../../service/manage/release.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { inputError, reportFailure } from '../../failure.ts';
 import { readDeployable } from '../../input/read-program.ts';
-import { targetOf, withGroups } from '../../input/target.ts';
+import { targetOf } from '../../input/target.ts';
 import { allParsed, optional, readInteger, readSettings } from '../../options/values.ts';
 import { table } from '../../terminal/layout.ts';
 import type { Stream, Terminal } from '../../terminal/terminal.ts';
@@ -55,7 +55,7 @@ export function applyCommand(
       functions: admin.functions,
     });
     if (read.kind === 'err') return reportFailure(terminal, read.error, false);
-    const planned = await targetOf(read.value, set);
+    const planned = await targetOf(read.value);
     if (typeof planned === 'string')
       throw new Refusal(`${file} cannot be applied, because ${planned}`);
     const target = withGroups(planned, groups ?? planned.groups);

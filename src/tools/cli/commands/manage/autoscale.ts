@@ -6,10 +6,12 @@ import { err, ok, type Result } from '../../../../base/result.ts';
 import type { PlanDocument } from '../../../../language/plan/document.ts';
 import type { AutoscaleOptions } from '../../../../service/manage/autoscale.ts';
 import type { Release, Target } from '../../../../service/manage/release.ts';
+import { withGroups } from '../../../../service/manage/release.ts';
 import { loadPlan } from '../../../api/load.ts';
 import { cliEntry } from '../../../api/shipped-folder.ts';
+import { processesOf } from '../../../api/target.ts';
 import { type Failure, inputError, unusable } from '../../failure.ts';
-import { managedRules, processesOf, targetOf, withGroups } from '../../input/target.ts';
+import { targetOf } from '../../input/target.ts';
 import { readModel } from '../../options/optimizer.ts';
 import { allParsed, readInteger } from '../../options/values.ts';
 
@@ -63,11 +65,9 @@ export async function readAutoscaling(
       isReached ? smallest : await runOptimizer(release, common, stop.signal),
       release,
     );
-    // The groups of a plan share their batchers, and those of a deployment do not.
-    const groups = Math.min(
-      target.groups,
-      Math.max(1, Math.floor(room / target.release.processes)),
-    );
+    // A plan may put several nodes on one machine, but the limit counts nodes.
+    const fitting = Math.max(1, Math.floor(room / target.release.processes));
+    const groups = Math.min(target.groups, fitting);
     return withGroups(target, groups);
   };
   return ok({ utilization: parsed.value.percent / 100, optimize, abort: () => stop.abort() });
@@ -78,7 +78,8 @@ function optimizerFlags(
   { model, functions, partition }: AutoscaleFlags,
 ): readonly string[] {
   return [
-    `--rules=${managedRules}`,
+    // The other rules take far longer, and a change of load calls for more groups.
+    '--rules=batch/commands,partition/groups,read/markers',
     ...Object.entries(source.parameters).map(([name, value]) => `--set=${name}=${value}`),
     ...(keys === null || partition === false ? ['--no-partition'] : []),
     ...(model === undefined ? [] : [`--model=${model}`]),
@@ -114,7 +115,7 @@ async function compile(document: PlanDocument, { source }: Release): Promise<Tar
   );
   if (plan.kind === 'err')
     throw new Error(`the new plan does not load: ${plan.error.diagnostics[0]?.message}`);
-  const target = await targetOf(plan.value, {});
+  const target = await targetOf(plan.value);
   if (typeof target === 'string')
     throw new Error(`the new plan cannot be applied, because ${target}`);
   return target;

@@ -4,13 +4,15 @@ import { join } from 'node:path';
 import { counted } from '../../../../base/counted.ts';
 import { ok } from '../../../../base/result.ts';
 import { memberCount, type Topology, wireTopology } from '../../../../engine/exec/topology.ts';
+import { clientRoles } from '../../../../language/ir/schema.ts';
 import { Authority, defaultClients, operatorIds } from '../../../../service/runtime/authority.ts';
 import type { ClientRange } from '../../../../service/wire/identity.ts';
+import { namedHosts } from '../../../../service/wire/named-hosts.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { inputError, reportFailure } from '../../failure.ts';
 import { writeFailure } from '../../input/files.ts';
-import { readWithTypes } from '../../input/read-program.ts';
+import { colocationOf, readWithTypes } from '../../input/read-program.ts';
 import {
   allParsed,
   badValue,
@@ -50,23 +52,29 @@ export async function credentialsCommand(
   if (identities.kind === 'err')
     return reportFailure(terminal, inputError(...identities.error), false);
   const folder = flags.out;
+  const hosts = namedHosts(topology, colocationOf(read.value));
   try {
     const authority = await Authority.open({ folder, nowMs: Date.now(), days });
     for (const { name } of topology.nodes) await authority.issueNode(name);
+    for (const host of hosts) await authority.issueHost(host);
     for (const [name, ranges] of identities.value) await authority.issueClient(name, ranges);
   } catch (thrown) {
     return reportFailure(terminal, writeFailure(folder, thrown), false);
   }
   const nodes = counted(topology.nodes.length, 'node');
+  const ofHosts = hosts.length === 0 ? '' : `, and of the ${counted(hosts.length, 'host')}`;
   const rows = [
     [join(folder, 'ca.key'), 'signs certificates; give it to no node and no client'],
-    [join(folder, 'nodes', '*'), `one folder for each of the ${nodes}`],
+    [join(folder, 'nodes', '*'), `one folder for each of the ${nodes}${ofHosts}`],
     ...Array.from(identities.value, ([name, ranges]) => [
       join(folder, 'clients', name),
       ranges.map(({ role, first, count }) => `${role} ${first} to ${first + count - 1}`).join(', '),
     ]),
   ];
-  const issued = counted(topology.nodes.length + identities.value.size, 'certificate');
+  const issued = counted(
+    topology.nodes.length + hosts.length + identities.value.size,
+    'certificate',
+  );
   const lines = [
     `[ok] Issued ${issued} for ${topology.program.name}, valid for ${counted(days, 'day')}.`,
     ...table(rows, ['left', 'left']).map((line) => `  ${line}`),
@@ -85,7 +93,7 @@ function readIdentities(
   if (texts.length > 0) identities.delete('client');
   const { program } = topology;
   if (program.written?.roles.some(({ log }) => log)) identities.set('admin', [operatorIds]);
-  const roles = program.roles.filter(({ external }) => external).map(({ name }) => name);
+  const roles = clientRoles(program).map(({ name }) => name);
   const given = new Set<string>();
   for (const text of texts) {
     const [, name, role, from, to] =

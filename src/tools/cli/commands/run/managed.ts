@@ -1,18 +1,22 @@
 /** A managed deployment under `run`: the controller, and a supervisor for each group. */
 
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { memberCount } from '../../../../engine/exec/topology.ts';
 import type { Program } from '../../../../language/ir/program.ts';
+import { clientRoles } from '../../../../language/ir/schema.ts';
 import { groupName, NOBODY } from '../../../../service/client/catalog.ts';
 import { openDirectory } from '../../../../service/client/connect.ts';
-import { Admin, activeGroups } from '../../../../service/manage/admin.ts';
+import { Admin, activeGroups, pendingBuckets } from '../../../../service/manage/admin.ts';
 import { Autoscaler } from '../../../../service/manage/autoscale.ts';
+import { planChange, submitChange } from '../../../../service/manage/change.ts';
 import { Controller } from '../../../../service/manage/controller.ts';
 import { LocalPlatform } from '../../../../service/manage/local-platform.ts';
-import type { Target } from '../../../../service/manage/release.ts';
+import { Refusal, type Target, withGroups } from '../../../../service/manage/release.ts';
 import { requireSameProgram } from '../../../../service/manage/upgrade.ts';
 import { Authority, defaultClients, operatorIds } from '../../../../service/runtime/authority.ts';
 import { lockFolder } from '../../../../service/runtime/folder-lock.ts';
+import { replaceFile } from '../../../../service/runtime/replace-file.ts';
 import type { DeploymentOptions } from '../../../../service/runtime/supervisor/deployment-options.ts';
 import type { StartProblem } from '../../../../service/runtime/supervisor/state.ts';
 import {
@@ -21,6 +25,7 @@ import {
   type Supervisor,
 } from '../../../../service/runtime/supervisor/supervisor.ts';
 import type { Credentials } from '../../../../service/wire/identity.ts';
+import { attempt } from '../../../api/import-files.ts';
 import { exists } from '../../input/files.ts';
 import type { Autoscaling } from '../manage/autoscale.ts';
 
@@ -117,7 +122,7 @@ export class ManagedRun implements Running {
   async #start(): Promise<void> {
     const { first, autoscaling, isSecure, functions, onEvent, folder, startMs } = this.#options;
     if (isSecure) await this.#issueCredentials();
-    await this.#platform.open(first.directory);
+    await this.#platform.open(first);
     if (this.#isStopping) return;
     const admin = new Admin(
       openDirectory(() => this.#platform.directories, this.credentials),
@@ -136,19 +141,55 @@ export class ManagedRun implements Running {
       await admin.pause(50);
     }
     this.#platform.isServing = true;
+    await this.#reconcile(admin, reportAs('controller'));
+    if (autoscaling)
+      void new Autoscaler(admin, { ...autoscaling, report: reportAs('autoscaler') }).run();
+  }
+
+  /**
+   * Upgrades the data if the program was edited since the last start. After an `apply`, the folder keeps
+   * its plan instead, because the command may be older than that.
+   */
+  async #reconcile(admin: Admin, report: (text: string) => void): Promise<void> {
+    const { first, folder } = this.#options;
+    const { version, code, keys } = first.release;
     const listing = await admin.read();
     const running = await admin.activeRelease(listing);
+    const groups = activeGroups(listing.catalog).length;
     requireSameProgram(running, first.release);
-    if (
-      running.text !== first.release.text ||
-      activeGroups(listing.catalog).length !== first.groups
-    ) {
-      reportAs('controller')(
+    const file = join(folder, 'started');
+    const started = attempt(() => readFileSync(file, 'utf8'));
+    if (running.code === started && running.version !== version) {
+      const target = withGroups(first, keys === null ? 1 : Math.max(groups, first.groups));
+      const problem = await this.#upgrade(admin, target, report);
+      if (problem === null) replaceFile(file, code);
+      else report(`${folder} resumes with version ${running.version}: ${problem}`);
+      return;
+    }
+    if (running.code === code) replaceFile(file, code);
+    if (running.code !== code || groups !== first.groups) {
+      report(
         `${folder} resumes with its own plan, which differs from this one. \`optimize apply\` changes it`,
       );
     }
-    if (autoscaling)
-      void new Autoscaler(admin, { ...autoscaling, report: reportAs('autoscaler') }).run();
+  }
+
+  /** Resolves with null once all buckets have moved, or with the reason why they cannot. */
+  async #upgrade(admin: Admin, target: Target, report: (text: string) => void) {
+    try {
+      const change = await planChange(admin, { target, mapping: null, replace: [] });
+      for (const note of [`upgrading to version ${target.release.version}`, ...change.notes])
+        report(note);
+      await submitChange(admin, change);
+    } catch (thrown) {
+      if (!(thrown instanceof Refusal)) throw thrown;
+      return `${thrown.message}. \`optimize apply\` can convert the data with --mapping`;
+    }
+    for (; ; await admin.pause(100)) {
+      const listing = await admin.read();
+      if (listing.catalog.problem?.isPermanent) return listing.catalog.problem.text;
+      if (pendingBuckets(listing) === 0) return null;
+    }
   }
 
   /** Keeps the certificates that exist. A second one in the same place could not be found and revoked. */
@@ -162,8 +203,7 @@ export class ManagedRun implements Running {
     ]) {
       if (!exists(join(folder, 'clients', name, 'tls.crt'))) await authority.issueClient(name, ids);
     }
-    const externals = program.roles.filter(({ external }) => external);
-    const all = externals.map(({ name: role }) => ({
+    const all = clientRoles(program).map(({ name: role }) => ({
       role,
       first: 0,
       count: memberCount(program, role, clients),

@@ -6,9 +6,11 @@ import { counted } from '../../../../base/counted.ts';
 import type { Diagnostic } from '../../../../base/diagnostic.ts';
 import type { ClausePlaces } from '../../../../engine/exec/fault.ts';
 import type { Program } from '../../../../language/ir/program.ts';
+import { isReplicated } from '../../../../language/ir/schema.ts';
 import { machinesOf } from '../../../../language/ir/size.ts';
-import type { Target } from '../../../../service/manage/release.ts';
-import { type Colocation, colocate } from '../../../../service/runtime/supervisor/colocation.ts';
+import { recordsIn } from '../../../../service/manage/local-platform.ts';
+import { Refusal, type Target } from '../../../../service/manage/release.ts';
+import type { Colocation } from '../../../../service/runtime/supervisor/colocation.ts';
 import type { Lineage } from '../../../../service/runtime/volume.ts';
 import { findBorrowedIds } from '../../../api/borrowed-ids.ts';
 import { clausePlaces } from '../../../api/clause-places.ts';
@@ -16,7 +18,7 @@ import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { inputError, printError, reportFailure, showDiagnostics } from '../../failure.ts';
 import { obtainEngine } from '../../input/dfir-engine.ts';
-import { readDeployable } from '../../input/read-program.ts';
+import { colocationOf, readDeployable } from '../../input/read-program.ts';
 import { timestamp } from '../../input/saved-runs.ts';
 import { targetOf } from '../../input/target.ts';
 import { commandMessages } from '../../messages.ts';
@@ -62,33 +64,46 @@ export async function prepare(
   const binary = engine === 'node' ? null : await obtainEngine(context, program, functionsFile);
   if (binary?.kind === 'err') return reportFailure(terminal, binary.error, flags.json);
   const folder = options.value.folder ?? freshFolder(program.name);
-  const first = whyRunFixed(flags, folder) ?? (await targetOf(read.value, set));
+  const outdated = whyOutdated(folder);
+  if (outdated !== null) {
+    printError(terminal, `${folder} cannot be used: ${outdated}`, flags.json);
+    return EXIT.environment;
+  }
+  const first = whyRunFixed(flags, folder) ?? (await targetOf(read.value));
   if (typeof first === 'string' && existsSync(join(folder, 'groups'))) {
     const problem = `${folder} holds a managed deployment. This one is fixed, because ${first}`;
     printError(terminal, problem, flags.json);
     return EXIT.environment;
   }
-  const isReplicated = original.written.roles.some(({ log }) => log);
-  if (typeof first === 'string' && !flags.fixed && isReplicated) {
+  const { written } = original;
+  const isService = flags.folder ? written.roles.some(({ sequential }) => sequential) : false;
+  if (typeof first === 'string' && !flags.fixed && (isService || isReplicated(written))) {
     terminal.err.write(
       `note: \`optimize apply\` cannot change this deployment, because ${first}\n`,
     );
   }
-  const isColocated =
-    read.value.document === undefined ? isReplicated : program.hosts !== undefined;
-  const colocation = isColocated ? colocate(program) : [];
   return {
     origin: { program, original: read.value.original, steps },
     places: clausePlaces(read.value.texts),
     folder,
     first,
-    colocation,
+    colocation: colocationOf(read.value),
     binary: binary?.value ?? null,
     http: http?.value ?? null,
   };
 }
 
-/** A trial without a folder runs exactly the processes that the plan predicts. */
+/** This check comes before anything is written to the folder. */
+function whyOutdated(folder: string): string | null {
+  try {
+    recordsIn(folder);
+  } catch (thrown) {
+    if (thrown instanceof Refusal) return thrown.message;
+  }
+  return null;
+}
+
+/** A trial without a folder needs no controller, and so starts sooner. */
 function whyRunFixed(flags: RunFlags, folder: string): string | null {
   if (flags.fixed) return '--fixed says so';
   if (flags.engine === 'dfir') return 'it runs on the DFIR engine';

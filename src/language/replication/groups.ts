@@ -1,0 +1,56 @@
+/** Makes a replicated role, its log and its batchers a family of groups, which divide the buckets. */
+
+import { at } from '../../base/assert.ts';
+import { canonicalJson } from '../../base/digest.ts';
+import { groupExpression } from '../ir/buckets.ts';
+import { atomOf, type Literal } from '../ir/clause.ts';
+import { routeOf } from '../ir/design.ts';
+import { int, WILDCARD } from '../ir/expression.ts';
+import type { Keys } from '../ir/partition-key.ts';
+import { hasWildcard } from '../ir/pattern.ts';
+import type { Channel, Invariant, Program } from '../ir/program.ts';
+import { bucketOf } from './buckets.ts';
+import type { ServiceParts } from './design.ts';
+import type { Expansion } from './expansion.ts';
+
+/**
+ * A sender selects the group by the bucket of its message. One without a key, such as `session_open`,
+ * goes to the first group. The invariants of a log and of its replicas compare the members of one
+ * group, and would be false across groups, so only the program's own are kept.
+ */
+export function inGroups(expansion: Expansion, parts: ServiceParts, keys: Keys): Program {
+  const { program, added } = expansion;
+  const { family, groups } = parts;
+  if (groups === null) return program;
+  const routed = (channel: Channel): Channel => {
+    if (!family.includes(channel.to) || family.includes(channel.from)) return channel;
+    const key = routeOf(channel, keys);
+    if (key.length === 0) return { ...channel, group: int(0) };
+    const bucket = bucketOf(program, expansion.role(parts.role), channel.columns, key);
+    return { ...channel, group: groupExpression(bucket, groups) };
+  };
+  return {
+    ...program,
+    roles: program.roles.map((role) => (family.includes(role.name) ? { ...role, groups } : role)),
+    channels: program.channels.map(routed),
+    invariants: program.invariants.filter((each) =>
+      each.scope === 'now' ? !spansGroups(each, keys) : !added.has(each.name),
+    ),
+  };
+}
+
+/** Checks whether a `now` invariant needs a fact that another group than its premise's may hold. */
+function spansGroups({ body, conclusion }: Invariant, keys: Keys): boolean {
+  const keysIn = (literals: readonly Literal[]) =>
+    literals
+      .flatMap((literal) => atomOf(literal) ?? [])
+      .filter(({ relation }) => Object.hasOwn(keys, relation))
+      .map(({ relation, args }) =>
+        (keys[relation] ?? []).map((term) =>
+          typeof term === 'number' ? at(args, term) : WILDCARD,
+        ),
+      );
+  const given = keysIn(body.filter(({ kind }) => kind !== 'negated')).map(canonicalJson);
+  const needed = keysIn([...body.filter(({ kind }) => kind === 'negated'), ...conclusion]);
+  return needed.some((key) => key.some(hasWildcard) || !given.includes(canonicalJson(key)));
+}

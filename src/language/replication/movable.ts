@@ -1,0 +1,66 @@
+/** Decides whether the state of a program can move between groups, and which buckets each role gets. */
+
+import { sum } from '../../base/collections.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import { bucketCount } from '../ir/buckets.ts';
+import { type Design, designOf } from '../ir/design.ts';
+import type { Program } from '../ir/program.ts';
+import { isReplicated } from '../ir/schema.ts';
+import { membersOf } from '../ir/size.ts';
+import type { Bucketing } from './buckets.ts';
+import { namesOf } from './rows.ts';
+import { unreplicatedWithState, whyImmovable } from './unreplicated.ts';
+
+const builtinsOfBuckets = ['contains', 'hash', 'ordinal', 'single', 'size', 'slice', 'str'];
+
+/** Returns the buckets by role, or the reason why the program can only have a fixed deployment. */
+export function bucketsOf(
+  written: Program,
+  design: Design,
+): Result<ReadonlyMap<string, Bucketing>, string> {
+  const unreplicated = unreplicatedWithState(written);
+  if (!isReplicated(written) && !unreplicated.some(({ sequential }) => sequential)) {
+    return err('it has no sequential role with state; --tolerate F replicates one');
+  }
+  const [obstacle] = unreplicated.flatMap((role) => whyImmovable(written, role) ?? []);
+  if (obstacle !== undefined) return err(obstacle);
+  const hidden = written.functions.find(({ name }) => builtinsOfBuckets.includes(name));
+  if (hidden !== undefined) {
+    return err(`the function \`${hidden.name}\` hides a built-in one that moves need; rename it`);
+  }
+  if (onlyRoleOf(written) === null && Object.values(design).some(({ keys }) => keys !== null)) {
+    return err('it partitions one of several roles; use --no-partition');
+  }
+  const buckets = divideBuckets(written, design);
+  const isCrowded = [...buckets].some(([name, { lo, hi }]) => hi - lo < membersOf(written, name));
+  return isCrowded ? err(`it has more than ${bucketCount} members with state`) : ok(buckets);
+}
+
+/** Returns the name of a role that is replicated and alone. Only such a role has buckets by key. */
+export function onlyRoleOf({ roles }: Program): string | null {
+  const [only, second] = roles.filter(({ external }) => !external);
+  return only?.log !== undefined && second === undefined ? only.name : null;
+}
+
+/**
+ * Each member without a log gets one bucket, and the replicated roles share the others. If there are
+ * none, the last member gets those too, so that a later version can replicate its role.
+ */
+function divideBuckets(written: Program, design: Design): ReadonlyMap<string, Bucketing> {
+  // A new version may declare its roles in another order.
+  const replicated = namesOf(written.roles.filter(({ log }) => log !== undefined)).toSorted();
+  const others = namesOf(unreplicatedWithState(written)).toSorted();
+  const shared = bucketCount - sum(others.map((name) => membersOf(written, name)));
+  const buckets = new Map<string, Bucketing>();
+  let lo = 0;
+  const names = [...replicated, ...others];
+  for (const [index, name] of names.entries()) {
+    const hi = others.includes(name)
+      ? lo + membersOf(written, name)
+      : Math.floor(((index + 1) * shared) / replicated.length);
+    const keys = designOf(design, name)?.keys ?? null;
+    buckets.set(name, { keys, lo, hi: index === names.length - 1 ? bucketCount : hi });
+    lo = hi;
+  }
+  return buckets;
+}
