@@ -9,6 +9,7 @@ import { type Series, seriesFile } from './data.ts';
 export const defaultPlans: readonly string[] = [
   'paxos.ir',
   'raft.ir',
+  '2pc-replicated.ir',
   'voting.ir',
   '2pc.ir',
   '2pc-recovery.ir',

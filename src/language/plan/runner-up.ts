@@ -17,7 +17,8 @@ export function explainRunnerUp(chosen: RankedPlan, other: RankedPlan, cost: Cos
   if (slower !== null) return slower;
   const more = other.machines - chosen.machines;
   const gain = gainWithinTolerance(best, second, cost);
-  if (more <= 0 && nodeCount(other.roles) > nodeCount(chosen.roles)) {
+  const isFaster = second.throughput > best.throughput;
+  if (more <= 0 && isFaster && nodeCount(other.roles) > nodeCount(chosen.roles)) {
     return `more nodes for ${gain ?? 'a gain'}, which is within the cost model's tolerance`;
   }
   if (more <= 0) return `as good, with ${describeRoleDifferences(chosen.roles, other.roles)}`;

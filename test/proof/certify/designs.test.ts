@@ -50,7 +50,7 @@ test('a text that differs from the expansion fails', async () => {
 
 test('a route that differs from the bucket of its key fails', async () => {
   const { problems } = await certify(loadService('accounts'), design, (program) => {
-    const text = printProgram(program).replace('% 4093', '% 4091');
+    const text = printProgram(program).replace('* bankGroups / 256', '* bankGroups / 128');
     return programOf({ name: 'plan.ir', text });
   });
   expect(problems.join()).toContain('it differs from the expansion of its design in the channels');

@@ -69,7 +69,8 @@ test('a backup during moves is whole, and replaces groups that have lost their q
     expect(await takeAll()).toEqual(new Set([2]));
     await admin.pause(6000);
     expect(await takeAll()).toEqual(new Set([3]));
-    expect(deployment.nodes.filter(({ running }) => running)).toHaveLength(3);
+    // The directory has three nodes, and each of the two groups has one.
+    expect(deployment.nodes.filter(({ running }) => running)).toHaveLength(5);
   });
 });
 

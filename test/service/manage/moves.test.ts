@@ -58,7 +58,7 @@ test('a service grows and shrinks, and an idempotency key follows its bucket', a
     });
     expect(await takeOnce()).toEqual(keys.map(() => ({ n: 1 })));
     expect(deployment.nodes.filter(({ running }) => running).map(({ group }) => group)).toEqual([
-      1, 2,
+      1, 1, 1, 2,
     ]);
   });
 });
