@@ -107,11 +107,16 @@ export function valuesTable(): string {
 
 /** The headline of the README. */
 export function paxosSummary(): string {
-  const { median, min, max, machines, runs } = latestGain('paxos.ir');
+  const gain = latestGain('paxos.ir');
+  const { median, min, max, machines, runs } = gain;
+  const basis =
+    runs.length === 1
+      ? `one run, with a 95 % interval of ${intervalOfFirstRun(gain)}`
+      : `the median of ${runs.length} runs, which range from ${times(min)} to ${times(max)}`;
   const large = latestGain(chosenForLargeValues);
   return [
     `With 16-byte values, the optimized Paxos measured **${times(median)}** the original's capacity, on ${machines[1]}`,
-    `processes instead of ${machines[0]}. That is the median of ${runs.length} runs, which range from ${times(min)} to ${times(max)}.`,
+    `processes instead of ${machines[0]}. That is ${basis}.`,
     '',
     '**That gain holds only for small values, near saturation and without HTTP.** With 256-byte values,',
     `the optimizer promises ${times(large.predicted)} for a plan that measured **${times(large.median)}** (one run, 95 % interval`,
