@@ -15,7 +15,7 @@ import { LoadGenerator } from '../../src/service/measure/load-generator.ts';
 import type { ProcessStatus } from '../../src/service/runtime/control.ts';
 import { defaultDeploymentOptions } from '../../src/service/runtime/supervisor/deployment-options.ts';
 import { Supervisor } from '../../src/service/runtime/supervisor/supervisor.ts';
-import { systemClock } from '../../src/service/wire/sockets.ts';
+import { systemClock } from '../../src/service/wire/event-loop.ts';
 import { pause } from '../../test/service/runtime/faults/fault-cluster.ts';
 import { readSource } from '../shipped.ts';
 

@@ -10,8 +10,9 @@ import { defaultRuntimeLimits } from '../../src/service/runtime/limits.ts';
 import { newCounters } from '../../src/service/runtime/status.ts';
 import { InboundConnections } from '../../src/service/runtime/transport/inbound.ts';
 import { ByteWriter } from '../../src/service/wire/byte-writer.ts';
+import { systemClock } from '../../src/service/wire/event-loop.ts';
 import { programCodecs } from '../../src/service/wire/program-codecs.ts';
-import { insecure, listenAt, systemClock, wallClockMs } from '../../src/service/wire/sockets.ts';
+import { insecure, listenAt, wallClockMs } from '../../src/service/wire/sockets.ts';
 import { openMembership, silentLogger } from '../../test/service/runtime/support/runners.ts';
 
 export type ServerKind = 'socket' | 'frames';

@@ -116,8 +116,12 @@ export class Caller {
   /** By the position of the session. */
   readonly #requestIds = new Map<number, RequestIds>();
   readonly #receipts = new Map<number, Receipts>();
-  /** The calls that have a client id, by that id. */
-  readonly #open = new Map<number, Call>();
+  /**
+   * The calls that have a client id, by its offset in the range. A map that loses and gains an entry
+   * for each call would keep all of them alive until the next full garbage collection.
+   */
+  readonly #calls: (Call | undefined)[] = [];
+  #inFlight = 0;
   readonly #waiting = new Set<Call>();
   #waitingBytes = 0;
   /** Ids that were used before. Reusing the latest keeps a program's state per client small. */
@@ -148,7 +152,7 @@ export class Caller {
   }
 
   get inFlight(): number {
-    return this.#open.size;
+    return this.#inFlight;
   }
 
   get queued(): number {
@@ -193,7 +197,7 @@ export class Caller {
       const { range, queueMax, queueBytesMax } = this.#options;
       const fitsInQueue =
         this.#waiting.size < queueMax && this.#waitingBytes + request.bytes <= queueBytesMax;
-      if (this.#open.size < range.count) this.#begin(call);
+      if (this.#inFlight < range.count) this.#begin(call);
       else if (fitsInQueue) {
         this.#waiting.add(call);
         this.#waitingBytes += request.bytes;
@@ -205,15 +209,20 @@ export class Caller {
     this.#cancelSweep?.();
     for (const receipts of this.#receipts.values()) receipts.close();
     this.#connections.close();
-    for (const { attempts, reject } of [...this.#open.values(), ...this.#waiting]) {
+    for (const { attempts, reject } of [...this.#openCalls(), ...this.#waiting]) {
       reject(
         attempts === 0
           ? new ClientError('closed', 'the client was closed before the request was sent')
           : new ClientError('interrupted', 'the client was closed; the request may take effect'),
       );
     }
-    this.#open.clear();
+    this.#calls.length = 0;
+    this.#inFlight = 0;
     this.#waiting.clear();
+  }
+
+  #openCalls(): readonly Call[] {
+    return this.#calls.filter((call) => call !== undefined);
   }
 
   #requestIdsOf(session: number): RequestIds {
@@ -262,7 +271,8 @@ export class Caller {
 
   #begin(call: Call): void {
     call.client = this.#takeId();
-    this.#open.set(call.client, call);
+    this.#calls[call.client - this.#options.range.first] = call;
+    this.#inFlight += 1;
     this.#number(call);
   }
 
@@ -355,7 +365,7 @@ export class Caller {
   }
 
   #receive(client: number, channel: string, fact: Fact): void {
-    const call = this.#open.get(client);
+    const call = this.#calls[client - this.#options.range.first];
     const isSent = call !== undefined && call.attempts > 0;
     const result = isSent
       ? call.request.endpoint.resultOf(
@@ -392,7 +402,7 @@ export class Caller {
   #opened(session: number, fact: Fact): void {
     if (!this.#requestIdsOf(session).receive(fact, this.#clock.now())) return;
     this.#silentSince = null;
-    for (const call of [...this.#open.values()]) if (call.id === null) this.#number(call);
+    for (const call of this.#openCalls()) if (call.id === null) this.#number(call);
   }
 
   /** Handles `session_error`, which may also answer a late copy of an earlier request. */
@@ -424,7 +434,8 @@ export class Caller {
 
   /** Hands the client id on. `mayReuse` is false if an old message could confuse its next call. */
   #release({ client, request }: Call, mayReuse: boolean): void {
-    this.#open.delete(client);
+    this.#calls[client - this.#options.range.first] = undefined;
+    this.#inFlight -= 1;
     // Another request with the same key would take a late copy of this reply for its own.
     if (mayReuse && request.keyId === null) this.#free.push(client);
     else this.#resting.add(client);
@@ -432,7 +443,7 @@ export class Caller {
     if (this.#isDraining || this.#waiting.size === 0) return;
     this.#isDraining = true;
     for (const next of this.#waiting) {
-      if (this.#open.size >= this.#options.range.count) break;
+      if (this.#inFlight >= this.#options.range.count) break;
       this.#dequeue(next);
       this.#begin(next);
     }
@@ -448,7 +459,7 @@ export class Caller {
     const hasOpened = problem === null;
     if (hasOpened) this.#openedAt = this.#clock.now();
     for (const ids of this.#requestIds.values()) ids.hurry();
-    for (const call of [...this.#open.values()]) {
+    for (const call of this.#openCalls()) {
       const mayRetry = call.request.endpoint.channel.retryMs !== null;
       const maySendNow = call.id === null || (hasOpened && call.node === null);
       const isLost = !hasOpened && call.node === node && mayRetry;
@@ -465,7 +476,7 @@ export class Caller {
       call.reject(this.#overloaded());
     }
     let isLate = false;
-    for (const call of [...this.#open.values()]) {
+    for (const call of this.#openCalls()) {
       const yields =
         this.#waiting.size > 0 && call.request.isLongPoll && now - call.began >= longPollMs;
       if (yields || call.request.isAbandoned?.()) {
@@ -483,7 +494,7 @@ export class Caller {
       this.#silentSince = null;
       this.#connections.reconnect();
     }
-    const isIdle = this.#open.size === 0;
+    const isIdle = this.#inFlight === 0;
     this.#cancelSweep = isIdle ? null : this.#clock.after(sweepMs, () => this.#sweep());
   }
 

@@ -2,6 +2,7 @@
 import { randomInt, randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { Prng } from '../../base/prng.ts';
+import { defer, systemClock } from '../wire/event-loop.ts';
 import {
   type ClientRange,
   type Credentials,
@@ -11,7 +12,7 @@ import {
 } from '../wire/identity.ts';
 import type { LocalNetwork } from '../wire/local-network.ts';
 import { type Peers, parsePeers } from '../wire/peers.ts';
-import { dialer, systemClock, wallClockMs } from '../wire/sockets.ts';
+import { dialer, wallClockMs } from '../wire/sockets.ts';
 import { type Contact, DIRECTORY_SCHEMA, type DirectoryFile } from './catalog.ts';
 import { Client, type ClientSettings } from './client.ts';
 import { ClockIds } from './clock-ids.ts';
@@ -94,7 +95,7 @@ export function createClient<Typed extends Operations>(
     dial,
     clock: systemClock,
     wallMs: Date.now,
-    defer: setImmediate,
+    defer: hosting === undefined ? setImmediate : defer,
     nextId: options.nextId ?? clockIds.next,
     onNodeTime: clockIds.observe,
     token: randomUUID(),

@@ -8,7 +8,7 @@ import type { Service } from '../client/service.ts';
 import type { Sidecar, SidecarEnvironment } from '../runtime/control.ts';
 import { importFunctions } from '../runtime/functions-file.ts';
 import { newLogger } from '../runtime/logger.ts';
-import { systemClock } from '../wire/sockets.ts';
+import { systemClock } from '../wire/event-loop.ts';
 import { clientSettings, startGateway } from './gateway.ts';
 
 export interface HostedSettings {

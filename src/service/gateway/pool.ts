@@ -13,7 +13,8 @@ import {
   wasHealthy,
 } from '../runtime/supervisor/restart-policy.ts';
 import type { Running } from '../runtime/supervisor/supervisor.ts';
-import { type SharedSocket, systemClock } from '../wire/sockets.ts';
+import { systemClock } from '../wire/event-loop.ts';
+import type { SharedSocket } from '../wire/sockets.ts';
 import type { FromGateway, HostedSettings, Question, ToGateway } from './hosted.ts';
 import { waitAtMost } from './readiness.ts';
 

@@ -6,8 +6,8 @@ import type { Program } from '../../language/ir/program.ts';
 import { onceChannels } from '../../language/ir/schema.ts';
 import type { Client } from '../client/client.ts';
 import type { Service } from '../client/service.ts';
+import { systemClock } from '../wire/event-loop.ts';
 import type { Peers } from '../wire/peers.ts';
-import { systemClock } from '../wire/sockets.ts';
 import type { Address } from '../wire/stream.ts';
 
 const limits = {

@@ -16,7 +16,7 @@ import { roleNamed } from '../../language/ir/schema.ts';
 import { groupsOf, machinesOf, partitionsOf } from '../../language/ir/size.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import type { ThrottleSetting } from '../runtime/throttle.ts';
-import { systemClock } from '../wire/sockets.ts';
+import { systemClock } from '../wire/event-loop.ts';
 import { targetLeader } from './leader-search.ts';
 import type { HistoryVerdict, RetryPolicy } from './load-protocol.ts';
 import { type SystemUnderTest, startSystem, stopSystem } from './system-under-test.ts';

@@ -4,7 +4,7 @@ import { colocate, HostPool } from '../runtime/supervisor/colocation.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import type { NodeView } from '../runtime/supervisor/state.ts';
 import { Supervisor } from '../runtime/supervisor/supervisor.ts';
-import { systemClock } from '../wire/sockets.ts';
+import { systemClock } from '../wire/event-loop.ts';
 import { LoadChild } from './load-child.ts';
 import type { RetryPolicy } from './load-protocol.ts';
 

@@ -7,8 +7,9 @@
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
+import { defer, systemClock } from '../wire/event-loop.ts';
 import { LocalNetwork } from '../wire/local-network.ts';
-import { type SocketHandle, systemClock, wallClockMs } from '../wire/sockets.ts';
+import { type SocketHandle, wallClockMs } from '../wire/sockets.ts';
 import {
   CHILD_FLAG,
   type FromHost,
@@ -119,7 +120,7 @@ class HostedNode {
       clock: throttle.clock,
       logger: this.#logger,
       network,
-      defer: (call) => setImmediate(runThrottled, call),
+      defer: (call) => defer(() => runThrottled(call)),
       onChange: () => this.report(),
       onFailed: fail,
       ...(parentPort && { watch: { calls: workerData, abort: () => process.exit(1) } }),

@@ -7,7 +7,7 @@ import { Worker } from 'node:worker_threads';
 import { expressionsOf } from '../../language/ir/pattern.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
 import { calledFunctions, isEmbedded } from '../../language/ir/schema.ts';
-import { systemClock } from '../wire/sockets.ts';
+import { systemClock } from '../wire/event-loop.ts';
 import type { FromHost, NodeCommand, Shrink, StartNode, ToHost } from './control.ts';
 import { unlockFolder } from './folder-lock.ts';
 import { type Logger, newLogger } from './logger.ts';

@@ -15,7 +15,7 @@ import { abandonedCall, embeddedFunction } from '../../engine/exec/embedded-func
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import type { Value } from '../../engine/exec/value.ts';
 import type { Program } from '../../language/ir/program.ts';
-import { systemClock } from '../wire/sockets.ts';
+import { systemClock } from '../wire/event-loop.ts';
 import type { Disk, DiskFile } from './log/disk.ts';
 
 /** Times are processor time, so that a paused or starved process suspects and gives up nothing. */

@@ -42,7 +42,10 @@ export class Throttle {
 
   readonly clock: Clock = {
     now: () => this.#slowThen + (this.#real.now() - this.#realThen) / this.#setting.timeFactor,
-    after: (delayMs, call) => this.#real.after(delayMs * this.#setting.timeFactor, call),
+    after: (delayMs, call, slackMs = 0) => {
+      const { timeFactor } = this.#setting;
+      return this.#real.after(delayMs * timeFactor, call, slackMs * timeFactor);
+    },
   };
 
   set(setting: ThrottleSetting): void {

@@ -3,6 +3,7 @@
  * a network, so a node cannot tell where its peers run.
  */
 
+import { defer } from './event-loop.ts';
 import {
   type Accept,
   type Address,
@@ -33,7 +34,7 @@ export class LocalNetwork {
       if (accept === undefined) return remote(address, events, node);
       const connection = new LocalConnection();
       // A listener may refuse at once, and the caller does not know its stream yet.
-      queueMicrotask(() => {
+      defer(() => {
         if (connection.isClosed) events.onClosed();
         else {
           connection.open(events, accept(connection.server, identities));
@@ -59,7 +60,7 @@ function newPipe(): Pipe {
   return { chunks: [], bytes: 0, isPaused: false, isEnded: false, reader: null };
 }
 
-/** Events come in microtasks. As with a socket, none interrupts the code that has caused it. */
+/** Events are deferred. As with a socket, none interrupts the code that has caused it. */
 class LocalConnection {
   readonly #toServer = newPipe();
   readonly #toClient = newPipe();
@@ -105,7 +106,7 @@ class LocalConnection {
   #schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    queueMicrotask(this.#deliver);
+    defer(this.#deliver);
   }
 
   readonly #deliver = (): void => {

@@ -1,4 +1,4 @@
-/** The real clock, and streams over TCP and Unix sockets, with mutual TLS or without. */
+/** The wall clock, and streams over TCP and Unix sockets, with mutual TLS or without. */
 import net, { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import {
   connect as connectTls,
@@ -10,7 +10,7 @@ import { err, ok, type Result } from '../../base/result.ts';
 import { ByteWriter } from './byte-writer.ts';
 import { TAG, writeJsonFrame } from './handshake.ts';
 import { type Credentials, identitiesOf, nodeIdentity } from './identity.ts';
-import type { Accept, Address, Clock, Dial, Stream, StreamEvents } from './stream.ts';
+import type { Accept, Address, Dial, Stream, StreamEvents } from './stream.ts';
 
 /** Time after `end` until the socket is destroyed, even if the peer has not read everything. */
 const lingerMs = 1000;
@@ -28,14 +28,6 @@ const tlsSettings = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' }
 const dateProblems: Readonly<Record<string, string>> = {
   CERT_HAS_EXPIRED: 'has expired; `optimize credentials` issues new ones',
   CERT_NOT_YET_VALID: 'is not yet valid; check the clocks',
-};
-
-export const systemClock: Clock = {
-  now: () => performance.now(),
-  after: (delayMs, call) => {
-    const timer = setTimeout(call, delayMs);
-    return () => clearTimeout(timer);
-  },
 };
 
 /** Returns the milliseconds since 1970. Unlike `systemClock`, all processes of a machine share it. */

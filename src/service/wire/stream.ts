@@ -46,8 +46,11 @@ export type Accept = (stream: Stream, identities: readonly string[] | null) => S
 export interface Clock {
   /** Returns monotonic time in milliseconds. */
   readonly now: () => number;
-  /** Schedules one call, and returns a function that cancels it. */
-  readonly after: (delayMs: number, call: () => void) => () => void;
+  /**
+   * Schedules one call, and returns a function that cancels it. The call may come up to `slackMs`
+   * earlier or later, so that it can share a wake-up with others.
+   */
+  readonly after: (delayMs: number, call: () => void, slackMs?: number) => () => void;
 }
 
 export function printAddress(address: Address): string {

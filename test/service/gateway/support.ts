@@ -5,7 +5,7 @@ import { pino } from 'pino';
 import { Counter, Registry } from 'prom-client';
 import { onTestFinished } from 'vitest';
 import { type Gateway, startGateway } from '../../../src/service/gateway/gateway.ts';
-import { systemClock } from '../../../src/service/wire/sockets.ts';
+import { systemClock } from '../../../src/service/wire/event-loop.ts';
 import { directoryText, ScriptedNodes } from '../client/support.ts';
 
 interface Response {

@@ -12,7 +12,7 @@ import type { Program } from '../../../src/language/ir/program.ts';
 import { divergenceCause } from '../../../src/language/ir/rejection.ts';
 import { defaultRuntimeLimits } from '../../../src/service/runtime/limits.ts';
 import type { DeploymentOptions } from '../../../src/service/runtime/supervisor/deployment-options.ts';
-import { systemClock } from '../../../src/service/wire/sockets.ts';
+import { systemClock } from '../../../src/service/wire/event-loop.ts';
 import { RunView } from '../../../src/tools/cli/commands/run/view.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';

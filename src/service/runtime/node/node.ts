@@ -606,12 +606,14 @@ export class Node {
   #shareMarksSoon(): void {
     if (this.#isAnnouncing) return;
     this.#isAnnouncing = true;
-    this.#options.clock.after(this.#options.limits.announceMs, () => {
+    const announce = (): void => {
       this.#isAnnouncing = false;
       if (this.#isEnded() || !this.#writeMarks(false)) return;
       for (const link of this.#peerLinks) link.announce();
       this.#flush();
-    });
+    };
+    const { clock, limits } = this.#options;
+    clock.after(0.75 * limits.announceMs, announce, 0.25 * limits.announceMs);
   }
 
   /** Sends, in their original order, the messages that waited for `tick` to be durable. */
@@ -682,7 +684,8 @@ export class Node {
     void this.#options.marks.flushInBackground();
     for (const link of this.#peerLinks) link.housekeep();
     this.#applyBackPressure();
-    this.#options.clock.after(this.#options.limits.housekeepingMs, () => this.#housekeep());
+    const { clock, limits } = this.#options;
+    clock.after(limits.housekeepingMs, () => this.#housekeep(), limits.housekeepingMs / 10);
   }
 
   #isDrained(): boolean {

@@ -3,7 +3,8 @@
  *
  * A fact expires about D after it was armed. A periodic timer fires after a random delay of 0.5 to
  * 1.5 periods. Without this jitter, nodes that start together would stay in lockstep, and two
- * proposers would always stand for election at once.
+ * proposers would always stand for election at once. Within those bounds, the clock may move a timer
+ * to the wake-up of another one.
  */
 
 import type { Prng } from '../../../base/prng.ts';
@@ -84,11 +85,12 @@ export class Timers {
 
   #scheduleTimer(timer: string, periodMs: number): void {
     const delayMs = periodMs / 2 + this.#prng.below(Math.max(1, Math.round(periodMs)));
-    const cancel = this.#clock.after(Math.max(1, delayMs), () => {
+    const slackMs = Math.floor(periodMs / 2 - Math.abs(delayMs - periodMs));
+    const fire = (): void => {
       this.#events.onTimer(timer);
       if (!this.#isStopped) this.#scheduleTimer(timer, periodMs);
-    });
-    this.#cancels.set(timer, cancel);
+    };
+    this.#cancels.set(timer, this.#clock.after(Math.max(1, delayMs), fire, Math.max(0, slackMs)));
   }
 
   #expire(at: number, site: Site): void {

@@ -14,8 +14,8 @@ import { defaultRuntimeLimits } from '../../../../src/service/runtime/limits.ts'
 import { folderDisk } from '../../../../src/service/runtime/log/disk.ts';
 import { recover } from '../../../../src/service/runtime/log/recovery.ts';
 import type { Supervisor } from '../../../../src/service/runtime/supervisor/supervisor.ts';
+import { systemClock } from '../../../../src/service/wire/event-loop.ts';
 import { factCodec } from '../../../../src/service/wire/fact-codec.ts';
-import { systemClock } from '../../../../src/service/wire/sockets.ts';
 
 interface Client {
   id: number;

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { defaultDeploymentOptions } from '../../../../src/service/runtime/supervisor/deployment-options.ts';
 import { Supervisor } from '../../../../src/service/runtime/supervisor/supervisor.ts';
-import { systemClock } from '../../../../src/service/wire/sockets.ts';
+import { systemClock } from '../../../../src/service/wire/event-loop.ts';
 import { compiledPath } from '../../../support/compiled.ts';
 import { root } from '../../../support/files.ts';
 import { soak } from '../../../support/tiers.ts';

@@ -16,7 +16,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import type { DeploymentOptions } from '../../../../src/service/runtime/supervisor/deployment-options.ts';
-import { systemClock } from '../../../../src/service/wire/sockets.ts';
+import { systemClock } from '../../../../src/service/wire/event-loop.ts';
 import { compiledPath } from '../../../support/compiled.ts';
 import { integration, soak } from '../../../support/tiers.ts';
 import { type Engines, runningOn } from '../../dfir/support/binaries.ts';

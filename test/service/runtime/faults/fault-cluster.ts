@@ -14,7 +14,7 @@ import {
 } from '../../../../src/service/runtime/supervisor/deployment-options.ts';
 import type { NodeView } from '../../../../src/service/runtime/supervisor/state.ts';
 import { Supervisor } from '../../../../src/service/runtime/supervisor/supervisor.ts';
-import { systemClock } from '../../../../src/service/wire/sockets.ts';
+import { systemClock } from '../../../../src/service/wire/event-loop.ts';
 import { CLIENTS, FaultNetwork } from './fault-network.ts';
 import { StoreAudit } from './store-audit.ts';
 

@@ -10,14 +10,9 @@ import {
   linkedNodes,
   type Topology,
 } from '../../../../src/engine/exec/topology.ts';
+import { systemClock } from '../../../../src/service/wire/event-loop.ts';
 import { CHANNEL_0 } from '../../../../src/service/wire/handshake.ts';
-import {
-  dialer,
-  insecure,
-  type Listener,
-  listenAt,
-  systemClock,
-} from '../../../../src/service/wire/sockets.ts';
+import { dialer, insecure, type Listener, listenAt } from '../../../../src/service/wire/sockets.ts';
 import type { Address, Stream, StreamEvents } from '../../../../src/service/wire/stream.ts';
 import { type AllowedFaults, type Condition, type NetworkCounts, RelayPipe } from './relay-pipe.ts';
 

@@ -16,8 +16,8 @@ import {
   type RuntimeLimits,
 } from '../../../../src/service/runtime/limits.ts';
 import { ByteWriter } from '../../../../src/service/wire/byte-writer.ts';
+import { systemClock } from '../../../../src/service/wire/event-loop.ts';
 import { PROTOCOL_VERSION, TAG, writeJsonFrame } from '../../../../src/service/wire/handshake.ts';
-import { systemClock } from '../../../../src/service/wire/sockets.ts';
 import type { Address } from '../../../../src/service/wire/stream.ts';
 import { compiledPath } from '../../../support/compiled.ts';
 import { root } from '../../../support/files.ts';

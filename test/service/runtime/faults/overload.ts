@@ -7,7 +7,7 @@ import type { Fact } from '../../../../src/engine/exec/value.ts';
 import { ClientConnection } from '../../../../src/service/client/connection.ts';
 import { defaultRuntimeLimits } from '../../../../src/service/runtime/limits.ts';
 import type { Supervisor } from '../../../../src/service/runtime/supervisor/supervisor.ts';
-import { systemClock } from '../../../../src/service/wire/sockets.ts';
+import { systemClock } from '../../../../src/service/wire/event-loop.ts';
 import { pause } from './fault-cluster.ts';
 
 export interface Overload {

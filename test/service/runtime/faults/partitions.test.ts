@@ -3,7 +3,7 @@
  * (docs/explanations/testing.md#fault-injection).
  */
 import { afterEach, describe, expect, test } from 'vitest';
-import { systemClock } from '../../../../src/service/wire/sockets.ts';
+import { systemClock } from '../../../../src/service/wire/event-loop.ts';
 import { compiledPath } from '../../../support/compiled.ts';
 import { integration, soak } from '../../../support/tiers.ts';
 import { type Engines, runningOn } from '../../dfir/support/binaries.ts';

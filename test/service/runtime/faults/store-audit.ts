@@ -16,7 +16,7 @@ import {
 } from '../../../../src/engine/verify/history/client-history.ts';
 import { ClientConnection } from '../../../../src/service/client/connection.ts';
 import { defaultRuntimeLimits } from '../../../../src/service/runtime/limits.ts';
-import { systemClock } from '../../../../src/service/wire/sockets.ts';
+import { systemClock } from '../../../../src/service/wire/event-loop.ts';
 import type { Address, Dial } from '../../../../src/service/wire/stream.ts';
 import { valueInReply } from '../support/paxos.ts';
 

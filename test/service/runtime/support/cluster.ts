@@ -13,7 +13,7 @@ import {
 } from '../../../../src/service/runtime/supervisor/deployment-options.ts';
 import type { NodeView } from '../../../../src/service/runtime/supervisor/state.ts';
 import { Supervisor } from '../../../../src/service/runtime/supervisor/supervisor.ts';
-import { systemClock } from '../../../../src/service/wire/sockets.ts';
+import { systemClock } from '../../../../src/service/wire/event-loop.ts';
 
 export class TestCluster {
   readonly supervisor: Supervisor;

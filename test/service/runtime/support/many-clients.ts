@@ -6,7 +6,7 @@ import { sum } from '../../../../src/base/collections.ts';
 import type { Fact } from '../../../../src/engine/exec/value.ts';
 import { parameterValues } from '../../../../src/language/ir/constant.ts';
 import { defaultRuntimeLimits } from '../../../../src/service/runtime/limits.ts';
-import { systemClock } from '../../../../src/service/wire/sockets.ts';
+import { systemClock } from '../../../../src/service/wire/event-loop.ts';
 import { compiledPath } from '../../../support/compiled.ts';
 import { shipped } from '../../../support/protocols.ts';
 import { readDurableRelation } from '../faults/commit-audit.ts';

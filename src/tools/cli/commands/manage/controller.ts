@@ -13,7 +13,7 @@ import { Authority, operatorIds } from '../../../../service/runtime/authority.ts
 import { importFunctions } from '../../../../service/runtime/functions-file.ts';
 import { newLogger } from '../../../../service/runtime/logger.ts';
 import { credentialDays } from '../../../../service/runtime/supervisor/supervisor.ts';
-import { systemClock } from '../../../../service/wire/sockets.ts';
+import { systemClock } from '../../../../service/wire/event-loop.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { printError, reportFailure } from '../../failure.ts';

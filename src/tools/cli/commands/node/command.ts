@@ -26,6 +26,7 @@ import {
 } from '../../../../service/runtime/serve-node.ts';
 import type { Colocation } from '../../../../service/runtime/supervisor/colocation.ts';
 import { type Lineage, programRecord } from '../../../../service/runtime/volume.ts';
+import { defer, systemClock } from '../../../../service/wire/event-loop.ts';
 import {
   type Credentials,
   fileNameOf,
@@ -37,7 +38,7 @@ import { LocalNetwork } from '../../../../service/wire/local-network.ts';
 import { folderOfNode, type NamedHost, namedHosts } from '../../../../service/wire/named-hosts.ts';
 import { type Peers, parseAddress, parsePeers } from '../../../../service/wire/peers.ts';
 import { planHash } from '../../../../service/wire/plan-hash.ts';
-import { bind, systemClock } from '../../../../service/wire/sockets.ts';
+import { bind } from '../../../../service/wire/sockets.ts';
 import type { Address } from '../../../../service/wire/stream.ts';
 import { clausePlaces } from '../../../api/clause-places.ts';
 import { attempt } from '../../../api/import-files.ts';
@@ -126,7 +127,7 @@ async function startNode(settings: NodeSettings, network: LocalNetwork): Promise
     clock: systemClock,
     logger,
     network,
-    defer: setImmediate,
+    defer,
     onChange: () => undefined,
     onFailed: (failure) => fail(logger, failure),
   });

@@ -10,8 +10,8 @@ import { contactsIn } from '../../../../service/client/connect.ts';
 import { LoadChild } from '../../../../service/measure/load-child.ts';
 import type { HistoryVerdict } from '../../../../service/measure/load-protocol.ts';
 import type { Running } from '../../../../service/runtime/supervisor/supervisor.ts';
+import { systemClock } from '../../../../service/wire/event-loop.ts';
 import { planHash } from '../../../../service/wire/plan-hash.ts';
-import { systemClock } from '../../../../service/wire/sockets.ts';
 
 export interface RunLoad {
   readonly answered: () => number;
