@@ -5,6 +5,7 @@
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
+import { setFlagsFromString } from 'node:v8';
 import { at } from '../../base/assert.ts';
 import { memoized } from '../../base/memoized.ts';
 import { err, ok, type Result } from '../../base/result.ts';
@@ -75,6 +76,9 @@ export async function startGateway(
   options: GatewayOptions,
 ): Promise<Result<Gateway, StartProblem>> {
   const { client, listen, tls, log } = options;
+  // While the young generation is small, most calls outlive a collection. V8 would then allocate all
+  // later ones as old, and each would keep its request and response until a full collection.
+  setFlagsFromString('--no-allocation-site-pretenuring');
   const admission = new Admission(options.filesMax);
   const routes = new Routes(options, admission);
   const settings = {
