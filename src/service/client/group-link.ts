@@ -36,12 +36,17 @@ export interface LinkChannel {
   readonly isSpread: boolean;
 }
 
+const homeTrialMs = 2000;
+
 export class GroupLink {
   readonly contact: Contact;
   readonly channels: Map<string, LinkChannel> = new Map();
   readonly connections: NodeConnections;
   /** The member that has last taken over from a silent one. */
   preferred = 0;
+  /** The batcher that this process shares with its neighbours, or null without batchers. */
+  #home: number | null = null;
+  #triedHomeAt = 0;
   readonly #names: readonly string[];
 
   constructor(network: Network, contact: Contact, range: ClientRange, events: LinkEvents) {
@@ -56,8 +61,9 @@ export class GroupLink {
         nodes,
         isSpread: isSpread(each),
       });
-      this.preferred ||= firstMemberOf(each, range.first);
+      if (each.toBatchers) this.#home = firstMemberOf(each, range.first);
     }
+    this.preferred = this.#home ?? 0;
     const redirects = new Set(roles.flatMap((role) => role.redirects));
     const addresses = names.map((name) => contact.peers[name]?.address ?? null);
     this.contact = contact;
@@ -76,6 +82,21 @@ export class GroupLink {
           : events.onAnswer(client, channel, fact, node),
       onChange: events.onChange,
     });
+  }
+
+  /**
+   * Returns the member for a new request. Now and then that is the batcher which this process has left,
+   * because clients that stay apart after a hiccup need twice as many batches.
+   */
+  firstMember(nowMs: number): number {
+    if (this.#home === null || nowMs - this.#triedHomeAt < homeTrialMs) return this.preferred;
+    this.#triedHomeAt = nowMs;
+    return this.#home;
+  }
+
+  /** Notes that the latest attempt of a request, which went to `member`, was answered. */
+  handleAnswer(member: number, isRetried: boolean): void {
+    if (isRetried || member === this.#home) this.preferred = member;
   }
 
   /** Sends to the first connected member from `first` on. Returns that member, or -1 if there is none. */

@@ -128,9 +128,8 @@ export class Router implements Connections {
     }
     // Without a client id, no retry would be recognized and go elsewhere.
     const isSpread = channel.isSpread || route?.client === -1;
-    const first = isSpread
-      ? this.#options.directory.network.prng.below(channel.nodes.length)
-      : link.preferred;
+    const { prng, clock } = this.#options.directory.network;
+    const first = isSpread ? prng.below(channel.nodes.length) : link.firstMember(clock.now());
     sent.member = link.send(channel, sent.isRetried ? sent.member + 1 : first, fact);
     return sent.member !== -1;
   }
@@ -210,7 +209,7 @@ export class Router implements Connections {
         const sent = this.#sent.get(client);
         if (sent?.link === link) {
           sent.isAnswered = true;
-          if (sent.isRetried && sent.member !== -1) link.preferred = sent.member;
+          if (sent.member !== -1) link.handleAnswer(sent.member, sent.isRetried);
         }
         onAnswer(client, channel, fact, node);
       },

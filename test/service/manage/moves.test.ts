@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { defined } from '../../../src/base/assert.ts';
 import { optimize } from '../../../src/index.ts';
 import { activeGroups, groupIn } from '../../../src/service/manage/admin.ts';
 import { planRestoration, restore, takeBackup } from '../../../src/service/manage/backup.ts';
@@ -60,6 +61,30 @@ test('a service grows and shrinks, and an idempotency key follows its bucket', a
     expect(deployment.nodes.filter(({ running }) => running).map(({ group }) => group)).toEqual([
       1, 1, 1, 2,
     ]);
+  });
+});
+
+test('a client returns to its batcher after it has had to use another', async () => {
+  const deployment = new MemoryDeployment(await compiled(counters, 'paxos tolerating 1', batched));
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    const home = defined(
+      deployment.nodes.find(({ name }) => name === 'batcher:0'),
+      'a batcher',
+    );
+    const takeMany = async (): Promise<void> => {
+      for (let k = 0; k < 10; k++) await client.call('take', { k });
+    };
+    await takeMany();
+    // The call is in progress when its batcher goes down.
+    const call = client.call('take', { k: 0 });
+    deployment.kill(home);
+    await call;
+    await takeMany();
+    home.start();
+    await deployment.admin.pause(3000);
+    await takeMany();
+    expect(home.running?.runner.status().counters.fromClients).toBeGreaterThanOrEqual(10);
   });
 });
 
