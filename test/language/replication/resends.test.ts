@@ -1,32 +1,11 @@
 /** The templates and logs resend a bounded amount, and less of it when nobody answers. */
 
 import { expect, test } from 'vitest';
-import { CompiledEvaluator } from '../../../src/engine/exec/evaluator.ts';
-import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
 import type { Fact } from '../../../src/engine/exec/value.ts';
-import type { Program } from '../../../src/language/ir/program.ts';
-import { codeOf } from '../../engine/exec/role-runner.ts';
 import { programOf, shipped } from '../../support/protocols.ts';
 import { designed, loadService } from '../../support/services.ts';
 import { storeOn } from '../../support/store.ts';
-
-/** Runs one process. Each function returns the facts that it has sent on the `watched` channel. */
-function processOf(program: Program, role: string, watched: string, me = 0) {
-  const evaluator = new CompiledEvaluator(codeOf(program, role), me, null);
-  const run = (...inputs: readonly NodeInput[]): readonly Fact[] => {
-    const { ticks, fault } = evaluator.evaluate(inputs, 10_000);
-    expect(fault).toBeNull();
-    const sent = ticks.flatMap(({ outbox }) => outbox);
-    return sent.filter(({ channel }) => channel === watched).map(({ fact }) => fact);
-  };
-  run();
-  return {
-    receive: (channel: string, ...fact: Fact) => run({ kind: 'message', channel, fact }),
-    fire: (timer: string) => run({ kind: 'timer', timer }),
-    expireAll: () =>
-      run(...evaluator.newlyArmed().map((each) => ({ kind: 'expiry', ...each }) as const)),
-  };
-}
+import { processOf } from './one-process.ts';
 
 /** Returns the numbers, from 0 on, of the rounds that return a fact. */
 function activeRounds(length: number, round: () => readonly Fact[]): readonly number[] {

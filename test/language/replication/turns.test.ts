@@ -25,7 +25,7 @@ test('under load, one replica answers a slot and saves after its turn (seed 0)',
       const facts = (name: string) => machine.facts(code.names.indexOf(name));
       const [slot = 0] = facts('next').map(([each]) => Number(each));
       if (slot < warmSlots || slot >= 400) return;
-      const isBusy = facts('report').length === 0 || facts('busy').length > 0;
+      const isBusy = facts('report').length === 0 || facts('saturated').length > 0;
       if (isBusy && facts('checkpoint').length > 0) checkpoints.push([member, slot]);
       if (facts('execute').length === 0 || facts('silent').length > 0) return;
       answers.set(slot, [...(answers.get(slot) ?? []), member]);

@@ -13,11 +13,12 @@ import { MemoryCluster } from './support/memory-cluster.ts';
 
 const exec = {
   ...defaultRuntimeLimits.exec,
-  // The replica's own recursion lists up to 1,000 missing slots.
   factsPerTickMax: 1500,
   factsHeldMax: 50,
   joinStepsMax: 9000,
 };
+/** The replica's own facts count towards these limits, so it must request fewer slots at a time. */
+const set = { gapMax: 40 };
 const commands = 120;
 
 /** Each command is recorded in `done`. The further clauses make those with k = 7 fault. */
@@ -91,7 +92,7 @@ const faults: Readonly<Record<string, string>> = {
 };
 
 function start(log: string, clauses: string) {
-  const program = programOf({ name: 'limits.ir', text: text(log, clauses) });
+  const program = programOf({ name: 'limits.ir', text: text(log, clauses) }, { set });
   const replicas = new Map<number, CompiledEvaluator>();
   const cluster = new MemoryCluster(program, {
     clients: 4,
