@@ -27,6 +27,7 @@ export const TAG = {
   probe: 7,
   echo: 8,
   mark: 10,
+  awake: 11,
 } as const;
 /** A message on the channel with index n has the tag `CHANNEL_0 + n`. */
 export const CHANNEL_0 = 16;

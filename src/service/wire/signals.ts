@@ -14,6 +14,13 @@ export interface Ping {
   readonly isPaused: boolean;
 }
 
+/** Keeps a group from hibernating. It has no answer. */
+export interface Awake {
+  readonly kind: 'awake';
+}
+
+export type Signal = Ping | Probe | Awake;
+
 /** Identifies a wave of probes: the index of the node that began it, its process, and a counter. */
 export interface WaveId {
   readonly origin: number;
@@ -39,10 +46,10 @@ export interface Echo extends WaveId {
 /** A `pong` answers a ping or a probe at once, and shows that the process is running. */
 export type Reply = { readonly kind: 'pong' } | Echo;
 
-export function writeSignal(to: ByteWriter, signal: Ping | Probe | Reply): void {
+export function writeSignal(to: ByteWriter, signal: Signal | Reply): void {
   const start = to.beginFrame(TAG[signal.kind]);
   if (signal.kind === 'ping') to.u32(signal.isPaused ? 1 : 0);
-  else if (signal.kind !== 'pong') {
+  else if (signal.kind === 'probe' || signal.kind === 'echo') {
     to.u32(signal.origin);
     to.f64(signal.life);
     to.f64(signal.number);
@@ -54,15 +61,24 @@ export function writeSignal(to: ByteWriter, signal: Ping | Probe | Reply): void 
   to.endFrame(start, 0xffff);
 }
 
-/** Decodes a `ping` or a `probe`. Throws `WireFault` for any other frame. */
-export function readSignal(tag: number, from: ByteReader): Ping | Probe {
-  if (tag !== TAG.ping && tag !== TAG.probe) throw new WireFault('unknown-tag');
-  const signal: Ping | Probe =
-    tag === TAG.ping
-      ? { kind: 'ping', isPaused: from.u32() !== 0 }
-      : { kind: 'probe', ...readWaveId(from), depth: from.u32(), requests: from.u32() };
+/** Throws `WireFault` for a frame that is no signal. */
+export function readSignal(tag: number, from: ByteReader): Signal {
+  const signal = readFields(tag, from);
   from.finish();
   return signal;
+}
+
+function readFields(tag: number, from: ByteReader): Signal {
+  switch (tag) {
+    case TAG.ping:
+      return { kind: 'ping', isPaused: from.u32() !== 0 };
+    case TAG.probe:
+      return { kind: 'probe', ...readWaveId(from), depth: from.u32(), requests: from.u32() };
+    case TAG.awake:
+      return { kind: 'awake' };
+    default:
+      throw new WireFault('unknown-tag');
+  }
 }
 
 /** Decodes a `pong` or an `echo`. Throws `WireFault` for any other frame. */

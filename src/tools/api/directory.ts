@@ -16,7 +16,7 @@ import type { Optimized } from '../../optimizer/optimize.ts';
 import { readShipped } from './import-files.ts';
 
 /** The directory is nearly idle, so its timers would be most of its work. */
-const periodsMs = { beatMs: 200, checkMs: 600, remindMs: 400, reportMs: 400 };
+const periodsMs = { beatMs: 200, checkMs: 600, remindMs: 2000, reportMs: 400 };
 
 /** Returns the directory that survives `f` crashes: as it is written, and with its own bucket. */
 export function loadDirectory(f: number): { readonly original: Checked; readonly base: Designed } {

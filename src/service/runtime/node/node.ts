@@ -32,7 +32,7 @@ import {
 import type { Fact } from '../../../engine/exec/value.ts';
 import { isFaultChannel } from '../../../language/ir/rejection.ts';
 import { programCodecs } from '../../wire/program-codecs.ts';
-import type { Ping, Probe, Reply } from '../../wire/signals.ts';
+import type { Probe, Reply, Signal } from '../../wire/signals.ts';
 import type { Address, Clock, Dial, Stream, StreamEvents } from '../../wire/stream.ts';
 import type { RuntimeLimits } from '../limits.ts';
 import type { Durability, DurableLog } from '../log/durable-log.ts';
@@ -45,6 +45,7 @@ import { Link } from '../transport/link.ts';
 import { Admission } from './admission.ts';
 import { BatchSizer } from './batch-sizer.ts';
 import { type Batching, Dispatcher } from './dispatcher.ts';
+import { Hibernation, hasSlowTimers, mayHibernate } from './hibernation.ts';
 import { MemberLease } from './member-lease.ts';
 import { Membership, type VolumeStore } from './membership.ts';
 import { Queue } from './queue.ts';
@@ -126,6 +127,8 @@ export class Node {
   readonly #membership: Membership;
   readonly #evaluator: BatchEvaluator;
   readonly #timers: Timers;
+  /** Null if the program never hibernates. */
+  readonly #hibernation: Hibernation | null;
   readonly #inbound: InboundConnections;
   /** Indexed by node; null for nodes that this one never sends to. */
   readonly #links: readonly (Link | null)[];
@@ -147,6 +150,7 @@ export class Node {
   #isAnnouncing = false;
   #wasPaused = false;
   #lastWave = 0;
+  #requestsSeen = 0;
   #addresses: readonly (Address | null)[] | null = null;
   #isDialing = false;
   /** True once the node has waited `connectMs` for its links. */
@@ -174,12 +178,19 @@ export class Node {
     this.#evaluator =
       options.makeEvaluator?.(code, identity.member, recovered, options.rejected) ??
       new CompiledEvaluator(code, identity.member, recovered, options.rejected);
-    this.#timers = new Timers(code, clock, options.prng.split(), {
+    const floodAwake = (): void => {
+      for (const link of this.#peerLinks) link.signal({ kind: 'awake' });
+    };
+    this.#hibernation = mayHibernate(topology.program) ? new Hibernation(clock, floodAwake) : null;
+    const slowClock = hasSlowTimers(topology.program, identity.role) ? this.#hibernation : null;
+    const clocks = { delays: clock, periods: slowClock ?? clock };
+    this.#timers = new Timers(code, clocks, options.prng.split(), {
       onTimer: (timer) => {
         // Queued timer events would make every timeout expire at once after the pause.
         if (!this.#lease.isPaused) this.#enqueue({ kind: 'timer', timer });
       },
       onExpired: (expired) => {
+        this.#hibernation?.noteActivity();
         this.#expired.push(...expired);
         this.#schedule();
       },
@@ -387,6 +398,7 @@ export class Node {
       checkWelcome: (process) => membership.checkWelcome(identity, process),
       onRefused: (refused) => membership.handleRefused(identity, refused),
       onChange: () => {
+        this.#hibernation?.noteLinkChange();
         if (link.isOpen) {
           membership.handleAccepted(identity);
           this.#lease.handleOpen(identity.index);
@@ -405,7 +417,11 @@ export class Node {
     return link;
   }
 
-  #handleSignal(signal: Ping | Probe, reply: (reply: Reply) => void): void {
+  #handleSignal(signal: Signal, reply: (reply: Reply) => void): void {
+    if (signal.kind === 'awake') {
+      this.#hibernation?.handleSignal();
+      return;
+    }
     if (signal.kind === 'ping') {
       this.#membership.handlePing();
       const isRunning = this.#lease.handlePing(signal);
@@ -490,6 +506,9 @@ export class Node {
   #count(batch: readonly NodeInput[]): void {
     this.#counters.batches += 1;
     for (const { kind } of batch) if (kind === 'timer') this.#counters.timers += 1;
+    const { fromClients } = this.#counters;
+    if (fromClients > this.#requestsSeen) this.#hibernation?.noteActivity();
+    this.#requestsSeen = fromClients;
   }
 
   #expire(): void {
@@ -521,7 +540,9 @@ export class Node {
     this.#counters.ticks += ticks.length;
     this.#sendAndLog(ticks);
     if (this.#isEnded()) return evaluated;
-    for (const armed of this.#evaluator.newlyArmed()) this.#timers.arm(armed);
+    const armed = this.#evaluator.newlyArmed();
+    for (const each of armed) this.#timers.arm(each);
+    if (armed.length > 0 || log?.isIdle === false) this.#hibernation?.noteActivity();
     if (fault !== null) {
       this.#handleFault(fault);
       return evaluated;

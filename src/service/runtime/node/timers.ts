@@ -22,6 +22,12 @@ export interface TimerEvents {
   readonly onExpired: (expired: readonly ArmedFact[]) => void;
 }
 
+/** The periodic timers may have a slower clock than the delays. */
+export interface TimerClocks {
+  readonly delays: Clock;
+  readonly periods: Clock;
+}
+
 interface Timeout {
   readonly fact: Fact;
   readonly key: string;
@@ -42,7 +48,7 @@ interface Site {
 }
 
 export class Timers {
-  readonly #clock: Clock;
+  readonly #clocks: TimerClocks;
   readonly #events: TimerEvents;
   readonly #code: NodeCode;
   readonly #sites: readonly Site[];
@@ -50,8 +56,8 @@ export class Timers {
   readonly #cancels = new Map<string, () => void>();
   #isStopped = false;
 
-  constructor(code: NodeCode, clock: Clock, prng: Prng, events: TimerEvents) {
-    this.#clock = clock;
+  constructor(code: NodeCode, clocks: TimerClocks, prng: Prng, events: TimerEvents) {
+    this.#clocks = clocks;
     this.#prng = prng;
     this.#events = events;
     this.#code = code;
@@ -71,10 +77,10 @@ export class Timers {
     const state = this.#sites[site];
     if (state === undefined || this.#isStopped) return;
     const key = keyOfFact(fact);
-    const due = this.#clock.now() + state.delayMs;
+    const due = this.#clocks.delays.now() + state.delayMs;
     state.due.set(key, due);
     state.queue.push({ fact, key, due });
-    state.cancel ??= this.#clock.after(state.delayMs, () => this.#expire(site, state));
+    state.cancel ??= this.#clocks.delays.after(state.delayMs, () => this.#expire(site, state));
   }
 
   stop(): void {
@@ -90,13 +96,16 @@ export class Timers {
       this.#events.onTimer(timer);
       if (!this.#isStopped) this.#scheduleTimer(timer, periodMs);
     };
-    this.#cancels.set(timer, this.#clock.after(Math.max(1, delayMs), fire, Math.max(0, slackMs)));
+    this.#cancels.set(
+      timer,
+      this.#clocks.periods.after(Math.max(1, delayMs), fire, Math.max(0, slackMs)),
+    );
   }
 
   #expire(at: number, site: Site): void {
     site.cancel = null;
     if (this.#isStopped) return;
-    const now = this.#clock.now();
+    const now = this.#clocks.delays.now();
     const expired: ArmedFact[] = [];
     let timeout = site.queue.first;
     while (timeout !== undefined && timeout.due <= now) {
@@ -109,7 +118,7 @@ export class Timers {
     }
     if (timeout !== undefined) {
       const remainingMs = Math.max(1, timeout.due - now);
-      site.cancel = this.#clock.after(remainingMs, () => this.#expire(at, site));
+      site.cancel = this.#clocks.delays.after(remainingMs, () => this.#expire(at, site));
     }
     if (expired.length > 0) this.#events.onExpired(expired);
   }

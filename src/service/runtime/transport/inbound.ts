@@ -36,7 +36,7 @@ import {
 } from '../../wire/handshake.ts';
 import { nodeIdentity, rangesOf } from '../../wire/identity.ts';
 import type { ChannelCodec } from '../../wire/program-codecs.ts';
-import { type Ping, type Probe, type Reply, readSignal, writeSignal } from '../../wire/signals.ts';
+import { type Reply, readSignal, type Signal, writeSignal } from '../../wire/signals.ts';
 import type { Clock, Stream, StreamEvents } from '../../wire/stream.ts';
 import { WireFault } from '../../wire/wire-fault.ts';
 import type { RuntimeLimits } from '../limits.ts';
@@ -63,7 +63,7 @@ export interface InboundOptions {
   readonly onMessage: (channel: string, fact: Fact) => void;
   /** Called instead of `onMessage` for a message from a client, with its encoded size. */
   readonly onRequest: (channel: string, fact: Fact, bytes: number) => void;
-  readonly onSignal: (signal: Ping | Probe, reply: (reply: Reply) => void) => void;
+  readonly onSignal: (signal: Signal, reply: (reply: Reply) => void) => void;
   /** Called when a node has announced its last durable tick. */
   readonly onMark?: (peer: TopologyNode, mark: Mark) => void;
   /** Called when another node has connected. */
@@ -322,12 +322,12 @@ export class InboundConnections {
     }
   }
 
-  #handleSignal({ stream }: Connection, sender: Sender, signal: Ping | Probe): void {
+  #handleSignal({ stream }: Connection, sender: Sender, signal: Signal): void {
     const { topology, identity, onSignal } = this.#options;
     const isValid =
       signal.kind === 'ping'
         ? sender.node.index === hubOf(topology, identity)
-        : signal.origin < topology.nodes.length;
+        : signal.kind === 'awake' || signal.origin < topology.nodes.length;
     if (!isValid) throw new WireFault('bad-value');
     onSignal(signal, (reply) => {
       const frame = new ByteWriter();

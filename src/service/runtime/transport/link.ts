@@ -28,7 +28,7 @@ import {
 } from '../../wire/handshake.ts';
 import { redialDelayMs } from '../../wire/limits.ts';
 import { type ChannelCodec, writeMessage } from '../../wire/program-codecs.ts';
-import { type Ping, type Probe, type Reply, readReply, writeSignal } from '../../wire/signals.ts';
+import { type Reply, readReply, type Signal, writeSignal } from '../../wire/signals.ts';
 import type { Address, Clock, Dial, Stream } from '../../wire/stream.ts';
 import { WireFault } from '../../wire/wire-fault.ts';
 import type { RuntimeLimits } from '../limits.ts';
@@ -184,7 +184,7 @@ export class Link {
   }
 
   /** Sends a signal behind the buffered messages, or drops it if the link is not open. */
-  signal(signal: Ping | Probe): void {
+  signal(signal: Signal): void {
     if (this.#state !== 'open') return;
     writeSignal(this.#out, signal);
     this.flush();
