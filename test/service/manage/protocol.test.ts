@@ -27,10 +27,8 @@ test('the proof has every clause of the templates that changes ownership', () =>
   expect(blocks).toHaveLength(2);
   for (const [, template = '', block = ''] of blocks) {
     const heads = clausesIn(block).map(headOf);
-    // The controller sets `fixedBuckets` to 0, so that condition holds of every bucket.
-    const managed = textOf(template).replace(', fixedBuckets <= b', '');
     // A restoration is no move, and replaces the state on purpose.
-    const real = clausesIn(managed).filter(
+    const real = clausesIn(textOf(template)).filter(
       (each) => heads.includes(headOf(each)) && !/updates?\(/.test(each),
     );
     expect(clausesIn(block)).toEqual(real);
