@@ -652,7 +652,8 @@ async function saturateAndProfile(
   const cuts = forwards.length + constructions.length + keys.length;
   const isAsWritten = cuts === 0 && steps.length === 0;
   const { counts = [] } = variant;
-  const options = { ...request, hasBursts: isRedesigned(variant) && batchesInputs(request.model) };
+  const hasBatchers = variant.terms.some(({ isBatched }) => isBatched);
+  const options = { ...request, hasBursts: hasBatchers && batchesInputs(request.model) };
   const profile = isAsWritten ? ok(variant.profile) : await measureWorkload(observed, options);
   if (profile.kind === 'err') return profile;
   const betweenPasses = steps.slice(0, -1).map(({ match }) => match.after);

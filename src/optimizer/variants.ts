@@ -10,11 +10,11 @@ import type { RejectedRewrite } from '../base/search-record.ts';
 import type { ExternalFunctions } from '../engine/exec/functions.ts';
 import { commandsByBucket } from '../engine/sim/profile/bucket-load.ts';
 import type { MeasuredLoad } from '../engine/sim/profile/profiler.ts';
-import { BUCKETS_RULE, type Design, hasBatchers } from '../language/ir/design.ts';
+import { BUCKETS_RULE, type Design } from '../language/ir/design.ts';
 import type { Keys } from '../language/ir/partition-key.ts';
-import { hasJavaScript, isReplicated, isRequest } from '../language/ir/schema.ts';
+import { channelNamed, hasJavaScript, isReplicated, isRequest } from '../language/ir/schema.ts';
 import { machinesOf, membersOf } from '../language/ir/size.ts';
-import type { ServiceParts } from '../language/replication/design.ts';
+import type { Family, ServiceParts } from '../language/replication/design.ts';
 import { bucketsOf } from '../language/replication/movable.ts';
 import { type Checked, type Designed, withDesign } from '../language/syntax/load.ts';
 import type { Solver } from '../proof/smt/solver.ts';
@@ -119,7 +119,7 @@ async function withBuckets(
   const { written } = original.checked;
   // The flat rules partition a role without a log, which its buckets would prevent.
   if (!isReplicated(written) || bucketsOf(written, {}).kind === 'err') return original;
-  const terms = at(services, 0).filter((term) => !hasBatchers(term));
+  const terms = at(services, 0).filter(isDirect);
   const keys = await findBucketKeys(original.checked, keysBySkew(original, terms), options.solver);
   const term = defined(
     terms.find((each) => each.keys === keys),
@@ -133,7 +133,11 @@ async function withBuckets(
 
 /** Returns false for the original, with or without buckets. */
 export function isRedesigned({ terms }: Variant): boolean {
-  return terms.some(hasBatchers);
+  return !terms.every(isDirect);
+}
+
+function isDirect({ isBatched, hasGroups }: ServiceTerm): boolean {
+  return !isBatched && !hasGroups;
 }
 
 /** Returns the variants on the way from the original to this one, without the original. */
@@ -173,32 +177,39 @@ async function variantWith(
   const profile = await measure(checked);
   if (typeof profile === 'string') return profile;
   const measured = { program: checked.program, profile };
-  const counts = checked.services.flatMap((parts) =>
-    countsOf(checked, measured, parts, { design, functions }),
-  );
+  const counts = [
+    ...checked.families.map((family) => groupCount(measured, family, design, functions)),
+    ...checked.services.map((parts) => batcherCount(measured, parts)),
+  ];
   return { ...measured, counts, checked, terms, design };
 }
 
-function countsOf(
-  { program }: Designed,
+function groupCount(
   measured: Measured,
-  { role, batcher, batchers, batchersMin: min, groups, name }: ServiceParts,
-  { design, functions }: { readonly design: Design; readonly functions: ExternalFunctions },
-): readonly Count[] {
+  { role, front, groups }: Family,
+  design: Design,
+  functions: ExternalFunctions,
+): Count {
+  const { program } = measured;
+  const load = defined(roleLoads(measured).get(front), 'a role has a load');
+  const arrivals = load.arrivals.filter(({ channel }) => channelNamed(program, channel)?.group);
+  const byKey = busiestShare({ ...load, arrivals }, design[role]?.keys ?? {});
+  const byBucket = busiestGroupShare(commandsByBucket(program, groups, functions));
+  const shareOf = (count: number): number => Math.max(byKey(count), byBucket(count));
+  return { parameter: groups, min: 2, role: null, shareOf };
+}
+
+function batcherCount(
+  measured: Measured,
+  { batcher, batchers, batchersMin: min, inputs }: ServiceParts,
+): Count {
   const load = defined(roleLoads(measured).get(batcher), 'a batcher has a load');
-  const commands = load.arrivals.filter(
-    ({ channel }) => channel !== name('ordered') && channel !== name('close'),
-  );
-  const requests = commands.filter(({ channel }) => isRequest(program, channel));
+  const commands = load.arrivals.filter(({ channel }) => inputs.includes(channel));
+  const requests = commands.filter(({ channel }) => isRequest(measured.program, channel));
   // Other roles send to the first batchers only, so more batchers share only the clients' commands.
   const shared = messagesOf(requests) / messagesOf(commands) || 0;
   const shareOf = (count: number): number => 1 - shared + (shared * min) / count;
-  const counts: Count[] = [{ parameter: batchers, min, role: batcher, shareOf }];
-  if (groups === null) return counts;
-  const byKey = busiestShare({ ...load, arrivals: commands }, design[role]?.keys ?? {});
-  const byBucket = busiestGroupShare(commandsByBucket(program, groups, functions));
-  const ofGroup = (count: number): number => Math.max(byKey(count), byBucket(count));
-  return [{ parameter: groups, min: 2, role: null, shareOf: ofGroup }, ...counts];
+  return { parameter: batchers, min, role: batcher, shareOf };
 }
 
 /** Returns the commands per batch at a role's busiest batcher, or null if it has closed no batch. */

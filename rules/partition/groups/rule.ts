@@ -7,7 +7,7 @@ import { byColumns } from '../../shared/partitioning.ts';
  * Partitions a replicated role by key, and gives each partition a log and replicas of its own.
  *
  *     before   client -> log -> replica
- *     after    client -> batcher of the key's group -> its log -> its replica
+ *     after    client -> log of the key's group -> its replica
  *
  * Soundness: the partitions of the sequential role refine it, as for `partition/co-hashing`, and a
  * group behaves like its partition. A retry has the key of its request, so it reaches the sessions

@@ -8,9 +8,8 @@ import type { Expression } from './expression.ts';
 import { type Keys, keyExpression } from './partition-key.ts';
 import type { Channel, Program } from './program.ts';
 
-/** A role with batches or groups is reached through the batchers of each group. */
 export interface ServiceDesign {
-  /** False if each batch has one command. */
+  /** True if batchers in front of the log put many commands into one slot. */
   readonly isBatched: boolean;
   /** The key of each input and relation, which gives its bucket. Null if the role has one bucket. */
   readonly keys: Keys | null;
@@ -28,10 +27,6 @@ export type Design = Readonly<Record<string, ServiceDesign>>;
 
 export function designOf(design: Design, role: string): ServiceDesign | undefined {
   return Object.hasOwn(design, role) ? design[role] : undefined;
-}
-
-export function hasBatchers({ isBatched, hasGroups }: Omit<ServiceDesign, 'reads'>): boolean {
-  return isBatched || hasGroups;
 }
 
 /** Returns the key of a channel as expressions over its columns. It is empty if there is none. */

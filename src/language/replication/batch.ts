@@ -50,7 +50,6 @@ export function addBatchedLog(
   const group = addLog(expansion, log, { role, payload, isQualified });
   const batchersMin = group.tolerated + 1;
   const batchers = expansion.addParameter(camelCase(role, 'batchers'), batchersMin);
-  const groups = design.hasGroups ? expansion.addParameter(camelCase(role, 'groups'), 2) : null;
   const { leader, ...logPorts } = group.hostPorts;
   const name = expansion.instantiate(template, {
     existing: {
@@ -66,19 +65,15 @@ export function addBatchedLog(
     constants: {
       batchers: { kind: 'parameter', name: batchers },
       queues: int(design.reads === undefined ? 1 : 2),
-      ...(!design.isBatched && { batchSize: int(0) }),
     },
   });
   const roles = { role, batcher: name('batcher'), entry: group.entry };
   const reads = inputs.flatMap((input, tag) => (design.reads?.includes(input.name) ? [tag] : []));
-  const family = [roles.batcher, ...namesOf(log.program.roles).map(group.name)];
   const parts = {
     ...roles,
-    family,
     inputs: namesOf(inputs),
     batchers,
     batchersMin,
-    groups,
     name,
     commands,
     reads,

@@ -1,16 +1,24 @@
 /** What the expansion of a design (`ir/design.ts`) has added to a program. */
 
+/** The copies of a replicated role, with its log and batchers, that divide its buckets. */
+export interface Family {
+  readonly role: string;
+  /** The roles of one group, and the one of them that senders address. */
+  readonly roles: readonly string[];
+  readonly front: string;
+  /** The parameter that holds the number of groups. */
+  readonly groups: string;
+}
+
+/** The parts of a batched log. */
 export interface ServiceParts {
   /** The replicated role, which hosts the replicas. */
   readonly role: string;
   /** The roles that clients address, and that the batchers address. */
   readonly batcher: string;
   readonly entry: string;
-  /** The roles of one group. */
-  readonly family: readonly string[];
-  /** The parameters that hold the numbers of batchers in a group, and of groups (null for one). */
+  /** The parameter that holds the number of batchers in a group. */
   readonly batchers: string;
-  readonly groups: string | null;
   /** The fewest batchers, of which one outlasts the log. */
   readonly batchersMin: number;
   /** By the tag of each command: its channel, and the relation through which the role reads it. */

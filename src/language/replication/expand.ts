@@ -9,14 +9,14 @@
 import { defined } from '../../base/assert.ts';
 import type { Span } from '../../base/source.ts';
 import type { MovableRole } from '../ir/buckets.ts';
-import { type Design, designOf, hasBatchers } from '../ir/design.ts';
+import { type Design, designOf } from '../ir/design.ts';
 import { withoutCapture } from '../ir/names.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { onceChannels } from '../ir/schema.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
 import { lowerDefaults, splitSums } from './aggregates.ts';
 import { type Bucketing, type BucketOptions, Buckets, type bucketTemplates } from './buckets.ts';
-import type { ServiceParts } from './design.ts';
+import type { Family, ServiceParts } from './design.ts';
 import { declaredNames, Expansion, type Module } from './expansion.ts';
 import { inGroups } from './groups.ts';
 import { addRejection, addSpecificationGate, canFaultInHost } from './limits.ts';
@@ -59,6 +59,7 @@ export interface Expanded {
   readonly declarations: ReadonlyMap<string, Span>;
   /** One entry for each role that has batchers. */
   readonly services: readonly ServiceParts[];
+  readonly families: readonly Family[];
   readonly movable: readonly MovableRole[];
   /** The channels on which the delays of replicated roles expire, with the relation of each. */
   readonly expiries: ReadonlyMap<string, string>;
@@ -146,8 +147,8 @@ export function expand(
       log,
       template: template('replica'),
       audit: library.templates.get('audit') ?? null,
-      batching:
-        chosen && hasBatchers(chosen) ? { design: chosen, template: template('batched') } : null,
+      batching: chosen?.isBatched ? { design: chosen, template: template('batched') } : null,
+      hasGroups: isPartitioned,
       isPaced,
       isQualified: replicated.length > 1,
       sessions,
@@ -158,8 +159,8 @@ export function expand(
   }
   // These come last, so that the logs have the same names as in the original.
   for (const options of members) addMemberBuckets(expansion, options, template('delays'));
-  for (const parts of expansion.services) {
-    expansion.program = inGroups(expansion, parts, designOf(design, parts.role)?.keys ?? {});
+  for (const family of expansion.families) {
+    expansion.program = inGroups(expansion, family, designOf(design, family.role)?.keys ?? {});
   }
   // Lemmas describe the clauses as they were written.
   const roles = expansion.program.roles.map(
@@ -210,6 +211,7 @@ export function finishExpansion(expansion: Expansion): Expanded {
     ...numbered(simplified, spans),
     declarations: spans,
     services,
+    families: expansion.families,
     movable: expansion.movable,
     expiries: expansion.expiries,
   };

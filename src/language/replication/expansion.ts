@@ -13,7 +13,7 @@ import { namesIn } from '../ir/names.ts';
 import type { Display, Program, Role } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import type { Column, Type } from '../ir/type.ts';
-import type { ServiceParts } from './design.ts';
+import type { Family, ServiceParts } from './design.ts';
 import {
   type ClauseMap,
   mapClause,
@@ -79,6 +79,7 @@ export class Expansion {
   readonly spent: Map<string, string> = new Map();
   readonly movable: MovableRole[] = [];
   readonly services: ServiceParts[] = [];
+  readonly families: Family[] = [];
   readonly faultTests: FaultTest[] = [];
   readonly #taken: Set<string>;
   readonly #parameters: ReadonlySet<string>;

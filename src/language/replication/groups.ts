@@ -1,4 +1,4 @@
-/** Makes a replicated role, its log and its batchers a family of groups, which divide the buckets. */
+/** Makes a replicated role, its log and any batchers a family of groups, which divide the buckets. */
 
 import { at } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/digest.ts';
@@ -10,7 +10,7 @@ import type { Keys } from '../ir/partition-key.ts';
 import { hasWildcard } from '../ir/pattern.ts';
 import type { Channel, Invariant, Program } from '../ir/program.ts';
 import { bucketOf } from './buckets.ts';
-import type { ServiceParts } from './design.ts';
+import type { Family } from './design.ts';
 import type { Expansion } from './expansion.ts';
 
 /**
@@ -18,20 +18,19 @@ import type { Expansion } from './expansion.ts';
  * goes to the first group. The invariants of a log and of its replicas compare the members of one
  * group, and would be false across groups, so only the program's own are kept.
  */
-export function inGroups(expansion: Expansion, parts: ServiceParts, keys: Keys): Program {
+export function inGroups(expansion: Expansion, family: Family, keys: Keys): Program {
   const { program, added } = expansion;
-  const { family, groups } = parts;
-  if (groups === null) return program;
+  const { roles, groups } = family;
   const routed = (channel: Channel): Channel => {
-    if (!family.includes(channel.to) || family.includes(channel.from)) return channel;
+    if (!roles.includes(channel.to) || roles.includes(channel.from)) return channel;
     const key = routeOf(channel, keys);
     if (key.length === 0) return { ...channel, group: int(0) };
-    const bucket = bucketOf(program, expansion.role(parts.role), channel.columns, key);
+    const bucket = bucketOf(program, expansion.role(family.role), channel.columns, key);
     return { ...channel, group: groupExpression(bucket, groups) };
   };
   return {
     ...program,
-    roles: program.roles.map((role) => (family.includes(role.name) ? { ...role, groups } : role)),
+    roles: program.roles.map((role) => (roles.includes(role.name) ? { ...role, groups } : role)),
     channels: program.channels.map(routed),
     invariants: program.invariants.filter((each) =>
       each.scope === 'now' ? !spansGroups(each, keys) : !added.has(each.name),

@@ -49,6 +49,7 @@ export interface Log extends Module {
 
 /** A log in a program. */
 export interface LogInstance {
+  readonly roles: readonly string[];
   /** The role that reads `propose`, and that relation. */
   readonly entry: string;
   readonly propose: string;
@@ -85,6 +86,7 @@ export function addLog(
   expansion.tolerated.push([role, Math.min(tolerated, ...spares)]);
   return {
     tolerated,
+    roles: namesOf(log.program.roles).map(name),
     entry: name(log.entry),
     propose: name('propose'),
     hostPorts: Object.fromEntries(hostPorts),

@@ -7,7 +7,7 @@
  */
 
 import { defined } from '../../base/assert.ts';
-import { claimName } from '../../base/unused-name.ts';
+import { camelCase, claimName } from '../../base/unused-name.ts';
 import { isOperator } from '../ir/buckets.ts';
 import { binary, call, holds, is, lacks, now, send, unreliable } from '../ir/build.ts';
 import type { Clause } from '../ir/clause.ts';
@@ -38,8 +38,9 @@ export interface ReplicaOptions {
   readonly template: Module;
   /** `std/audit.ir`, or null if the role is deterministic by construction. */
   readonly audit: Module | null;
-  /** The role's design and `std/batched.ir`, or null for the direct expansion. */
+  /** The role's design and `std/batched.ir`, or null if each slot has one command. */
   readonly batching: { readonly design: ServiceDesign; readonly template: Module } | null;
+  readonly hasGroups: boolean;
   /** True if the role can need several ticks for one command. */
   readonly isPaced: boolean;
   /** True if the program has several groups, whose names must then tell them apart. */
@@ -155,6 +156,11 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     serving: replica('serving'),
     restore: replica('restore'),
   });
+  if (options.hasGroups) {
+    const { front } = group;
+    const groups = expansion.addParameter(camelCase(role, 'groups'), 2);
+    expansion.families.push({ role, roles: [front, ...group.log.roles], front, groups });
+  }
   const ofLog = { entry: group.log.entry, leader: group.log.name('leader') };
   return { ports: { ...own, ...ofLog, ...(fenced && { fenced }) } };
 }

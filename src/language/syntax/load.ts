@@ -6,8 +6,7 @@ import { filesOf } from '../../base/linked-source.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
 import { parameterValues, withParameters } from '../ir/constant.ts';
-import type { Design } from '../ir/design.ts';
-import { designOf, hasBatchers } from '../ir/design.ts';
+import { type Design, designOf } from '../ir/design.ts';
 import { codePlacesIn } from '../ir/method.ts';
 import { namesIn } from '../ir/names.ts';
 import type { Program } from '../ir/program.ts';
@@ -168,11 +167,14 @@ export function contractOf(
 }
 
 /** A program whose replicated roles are expanded by a design. */
-export type Designed = Checked & Pick<Expanded, 'services' | 'movable'>;
+export type Designed = Checked & Pick<Expanded, 'services' | 'families' | 'movable'>;
 
 /** Returns the expansion of a design with the numbers of batchers and groups that `plan` has. */
-export function withCountsOf(plan: Program, { program, services }: Designed): Program {
-  const free = services.flatMap(({ batchers, groups }) => [batchers, groups]);
+export function withCountsOf(plan: Program, { program, services, families }: Designed): Program {
+  const free = [
+    ...services.map(({ batchers }) => batchers),
+    ...families.map(({ groups }) => groups),
+  ];
   const counts = [...parameterValues(plan)].filter(([name]) => free.includes(name));
   return withParameters(program, Object.fromEntries(counts));
 }
@@ -189,8 +191,8 @@ export function withDesign(
   const { written, library, writtenSpans } = checked;
   const misfit = whyDesignMisfits(written, design);
   if (misfit !== null) return err(misfit);
-  const movable = buckets.kind === 'ok' && { buckets: buckets.value };
-  const expanded = expand(written, library, { replicates: true, design, ...movable });
+  const bucketed = buckets.kind === 'ok' && { buckets: buckets.value };
+  const expanded = expand(written, library, { replicates: true, design, ...bucketed });
   for (const [channel, relation] of expanded.expiries) {
     const role = defined(channelNamed(expanded.program, channel), 'it was added').from;
     const keys = designOf(design, role)?.keys;
@@ -200,8 +202,9 @@ export function withDesign(
   }
   const program = { ...expanded.program, name: checked.program.name, written };
   validateProgram(program);
-  const parts = { services: expanded.services, movable: expanded.movable };
-  return ok({ ...checked, ...parts, program, spans: spansAfter(expanded, writtenSpans) });
+  const { services, families, movable } = expanded;
+  const spans = spansAfter(expanded, writtenSpans);
+  return ok({ ...checked, services, families, movable, program, spans });
 }
 
 function whyDesignMisfits(written: Program, design: Design): string | null {
@@ -209,7 +212,7 @@ function whyDesignMisfits(written: Program, design: Design): string | null {
   for (const [name, service] of Object.entries(design)) {
     const role = roleNamed(written, name);
     if (role?.log === undefined) return `\`${name}\` is not a replicated role`;
-    if (hidden !== undefined && hasBatchers(service)) {
+    if (hidden !== undefined && service.isBatched) {
       return `the function \`${hidden.name}\` hides the built-in one, which batching needs`;
     }
     const { keys, hasGroups } = service;

@@ -7,7 +7,7 @@ import type { Expression } from '../../language/ir/expression.ts';
 import type { Keys } from '../../language/ir/partition-key.ts';
 import type { Channel, Program } from '../../language/ir/program.ts';
 import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
-import type { ServiceParts } from '../../language/replication/design.ts';
+import type { Family } from '../../language/replication/design.ts';
 import * as smt from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import { columnFunction } from './clause.ts';
@@ -35,9 +35,9 @@ export function claimBuckets(proof: Proof, program: Program, role: MovableRole, 
 }
 
 /** Inputs with equal keys go to the same group. */
-export function claimGroups(proof: Proof, program: Program, parts: ServiceParts, keys: Keys): void {
+export function claimGroups(proof: Proof, program: Program, { front }: Family, keys: Keys): void {
   const selectors = program.channels.flatMap((channel): Selector[] =>
-    channel.to === parts.batcher && channel.group !== undefined ? [[channel, channel.group]] : [],
+    channel.to === front && channel.group !== undefined ? [[channel, channel.group]] : [],
   );
   const title = 'commands go to the groups of their keys';
   proof.claimAll({ lemma: 'routing', title }, agreements(program, selectors, keys, 'group'));

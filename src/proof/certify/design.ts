@@ -41,21 +41,23 @@ export async function certifyDesign(
   if (problem !== null) return withoutChecks('failed', problem);
   const proof = new Proof();
   const others: Promise<StepCertificate>[] = [];
-  const { services, movable } = designed.value;
+  const { services, families, movable } = designed.value;
   const keysOf = (role: string): Keys => designOf(design, role)?.keys ?? {};
   for (const role of movable) claimBuckets(proof, after, role, keysOf(role.name));
   for (const parts of services) {
     claimBatching(proof, after, parts);
     if (parts.reads.length > 0) claimReadsKeepState(proof, after, parts);
-    if (parts.groups === null) continue;
-    claimGroups(proof, after, parts, keysOf(parts.role));
+  }
+  for (const family of families) {
+    const { role } = family;
+    claimGroups(proof, after, family, keysOf(role));
     proof.assume(
-      `clients send each request to \`${parts.role}\`, and its retries, to the group of its key`,
+      `clients send each request to \`${role}\`, and its retries, to the group of its key`,
     );
     // Each group has its own sessions, so none hears of a client's requests to the others.
-    if (onceChannels(original.written, parts.role).length > 0) {
+    if (onceChannels(original.written, role).length > 0) {
       proof.assume(
-        `no client of \`${parts.role}\` makes up an id, or relies on the order of an abandoned request`,
+        `no client of \`${role}\` makes up an id, or relies on the order of an abandoned request`,
       );
     }
   }

@@ -12,8 +12,8 @@ export interface Step {
   readonly after: Program;
   readonly witness: Witness;
   /**
-   * True for a step inside a design. A design decides which role clients address, and its batchers
-   * route their requests, so the step assumes nothing of clients.
+   * True for a step inside a design. The design states what it assumes of the routes of clients, so the
+   * step does not.
    */
   readonly isOfDesign?: true;
   readonly proof: Proof;

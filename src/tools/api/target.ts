@@ -152,7 +152,7 @@ function releaseOf(texts: Required<Texts>, { text, design, sharesHosts }: Releas
     library.templates.get(template)?.parameterNames.get(parameter);
   // Each group runs apart from the others, and gets its buckets from the controller.
   const settings = [
-    ...base.services.map(({ groups }) => [groups, 1]),
+    ...base.families.map(({ groups }) => [groups, 1]),
     [nameOf('handover', 'fixedBuckets'), 0],
     [nameOf('sessions', 'idsAhead'), idempotentIdMin],
   ];

@@ -6,6 +6,7 @@ import type { Design } from '../../../src/language/ir/design.ts';
 import type { Keys } from '../../../src/language/ir/partition-key.ts';
 import { printProgram } from '../../../src/language/ir/print/program.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
+import { channelNamed } from '../../../src/language/ir/schema.ts';
 import type { Checked } from '../../../src/language/syntax/load.ts';
 import { certifyDesign } from '../../../src/proof/certify/design.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
@@ -38,6 +39,17 @@ for (const log of ['paxos', 'raft', 'vr']) {
     expect(assumptions).toContainEqual(expect.stringContaining('an abandoned request'));
   });
 }
+
+test('groups without batches have no batchers, and are certified', soak, async () => {
+  const plain = { bank: { isBatched: false, hasGroups: true, keys: accountKeys } };
+  const original = loadService('accounts');
+  const { program, services } = designed(original, plain);
+  expect(services).toEqual([]);
+  expect(channelNamed(program, 'deposit')).toMatchObject({ to: 'proposer', group: {} });
+  const { status, assumptions } = await certify(original, plain);
+  expect(status).toBe('certified');
+  expect(assumptions).toContainEqual(expect.stringContaining('to the group of its key'));
+});
 
 test('a text that differs from the expansion fails', async () => {
   const { status, problems } = await certify(loadService('accounts'), design, (program) => {

@@ -15,6 +15,7 @@ const keys = { put: [2], remove: [2], get: [2], cell: [0] };
 describe.each([
   ['paxos', 'node', { isBatched: true, hasGroups: true, keys }, soak],
   ['raft', 'node', { isBatched: true, hasGroups: true, keys }, soak],
+  ['paxos', 'node', { isBatched: false, hasGroups: true, keys }, soak],
   ['raft', 'both', { isBatched: true, hasGroups: false, keys: null }, integration],
   ['paxos', 'both', { isBatched: true, hasGroups: true, keys }, integration],
 ] as const)('%s on the engines (%s), as %j', (name, engines, design, tier) => {
