@@ -3,13 +3,11 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { publishedModel } from '../cost-models/index.ts';
+import { partitionBuckets } from '../rules/partition/buckets/rule.ts';
 import { renderDiagnostics } from '../src/base/diagnostic-text.ts';
 import type { Source } from '../src/base/source.ts';
 import { rules as allRules, type Optimized, type OptimizeOptions, optimize } from '../src/index.ts';
-import { printProgram } from '../src/language/ir/print/program.ts';
-import { isReplicated } from '../src/language/ir/schema.ts';
 import { linkImports } from '../src/language/syntax/link.ts';
-import { loadProgram } from '../src/language/syntax/load.ts';
 import { importsBeside } from '../src/tools/api/import-files.ts';
 
 /** A protocol and the settings to optimize it with. */
@@ -20,7 +18,7 @@ export interface Case {
   readonly machines: number;
   /** Overrides parameters of the program. */
   readonly set?: Readonly<Record<string, number>>;
-  /** True if a replicated role keeps its one log, without batches. */
+  /** True if a replicated role keeps its one log, with buckets and without batches. */
   readonly keepsLog?: boolean;
 }
 
@@ -35,14 +33,6 @@ export function readSource(file: string): Source {
 /** Returns the linked text of the shipped protocol with this name. */
 export function shippedText(name: string): string {
   return readSource(fileURLToPath(new URL(`../protocols/${name}.ir`, import.meta.url))).text;
-}
-
-/** Returns the direct expansion of a shipped protocol as a flat program, whose plans have no buckets. */
-export function flatText({ name, set = {} }: Pick<Case, 'name' | 'set'>): string {
-  const source = { name: `${name}.ir`, text: shippedText(name) };
-  const loaded = loadProgram(source, { set });
-  if (loaded.kind === 'err') throw new Error(renderDiagnostics(loaded.error, source));
-  return isReplicated(loaded.value.written) ? printProgram(loaded.value.program) : source.text;
 }
 
 /**
@@ -62,7 +52,8 @@ export async function optimizeText(
 ): Promise<Optimized> {
   const source = { name: `${name}.ir`, text };
   const options = { set, rules, model: publishedModel, machinesMax: machines, onProgress };
-  const result = await optimize(source, { ...options, ...(keepsLog && { serviceRules: [] }) });
+  const design = keepsLog && { serviceRules: [partitionBuckets] };
+  const result = await optimize(source, { ...options, ...design });
   if (result.kind === 'err') throw new Error(renderDiagnostics(result.error, source));
   return result.value;
 }

@@ -3,8 +3,9 @@
 import { join } from 'node:path';
 import { invariant } from '../../src/base/assert.ts';
 import { defaultLoadOptions, measureLoad } from '../../src/engine/sim/profile/profiler.ts';
+import type { Design } from '../../src/language/ir/design.ts';
 import type { Program } from '../../src/language/ir/program.ts';
-import { loadProgram } from '../../src/language/syntax/load.ts';
+import { loadProgram, withDesign } from '../../src/language/syntax/load.ts';
 import { roleLoads } from '../../src/optimizer/extract/component-load.ts';
 import { mapWork } from '../../src/optimizer/extract/cost-model.ts';
 import { readSource } from '../shipped.ts';
@@ -21,10 +22,13 @@ export function loadOf(root: string, plan: PublishedPlan): PlanLoad {
 export function workOfRoles(
   file: string,
   { set, outside }: Pick<PublishedPlan, 'set' | 'outside'>,
+  design?: Design,
 ): PlanLoad['roles'] {
   const loaded = loadProgram(readSource(file), { set });
   invariant(loaded.kind === 'ok', `${file} is a valid program`);
-  return workOfProgram(loaded.value.program, outside);
+  const expanded = design === undefined ? loaded : withDesign(loaded.value, design);
+  invariant(expanded.kind === 'ok', `the design fits ${file}`);
+  return workOfProgram(expanded.value.program, outside);
 }
 
 /**

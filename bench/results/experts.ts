@@ -9,10 +9,11 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { publishedModel } from '../../cost-models/index.ts';
+import type { Design } from '../../src/language/ir/design.ts';
 import type { PlanDocument } from '../../src/language/plan/document.ts';
 import { busiestRole } from '../cost-model/fit.ts';
 import { workOfRoles } from '../cost-model/plan-load.ts';
-import { type Case, flatText, optimizeText } from '../shipped.ts';
+import { type Case, optimizeText, readSource } from '../shipped.ts';
 
 type Parameters = Readonly<Record<string, number>>;
 
@@ -86,11 +87,13 @@ export async function compareWithExperts(
   each: ExpertsCase,
 ): Promise<ExpertsRow & { readonly document: PlanDocument }> {
   const file = `protocols/${each.name}.ir`;
+  const { text } = readSource(join(root, file));
   // The experts split the roles of one log, so groups would make the comparison unfair.
-  const { document } = await optimizeText(each, flatText(each));
+  const { document } = await optimizeText({ ...each, keepsLog: true }, text);
   const { plan, original } = document;
   const before = busiestRoleOf({ file, set: each.set }, []);
-  const after = busiestRoleOf(each.experts, []);
+  // Every plan of a replicated role has buckets, so the experts' plan gets the same ones.
+  const after = busiestRoleOf(each.experts, [], document.design);
   return {
     document,
     label: each.label,
@@ -119,8 +122,9 @@ export function publishedRatio({ published }: ExpertsCase): number | null {
 function busiestRoleOf(
   { file, set }: LoadProgram,
   outside: readonly string[],
+  design?: Design,
 ): { role: string; microseconds: number } {
-  const roles = workOfRoles(join(root, file), { set, outside });
+  const roles = workOfRoles(join(root, file), { set, outside }, design);
   return busiestRole({ roles }, publishedModel.work);
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { expect, test } from 'vitest';
-import { flatText, optimizeText } from '../../../bench/shipped.ts';
+import { optimizeText, shippedText } from '../../../bench/shipped.ts';
 import { slowPath } from '../../../rules/normalize/slow-path/rule.ts';
 import { defined } from '../../../src/base/assert.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
@@ -13,8 +13,11 @@ import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { readRules } from '../../../src/tools/cli/options/optimizer.ts';
 import { search } from '../../rules/support/apply-rules.ts';
 import { type ComponentShape, hasPlanWithShapes } from '../../rules/support/plan-shapes.ts';
-import { shipped } from '../../support/protocols.ts';
+import { checkedOf, shipped, shippedSource } from '../../support/protocols.ts';
+import { designed } from '../../support/services.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
+
+const paxosWithBuckets = designed(checkedOf(shippedSource('paxos')), {}).program;
 
 function channelsFrom({ channels }: Program, role: string): readonly string[] {
   return channels.filter(({ from }) => from === role).map(({ name }) => name);
@@ -62,7 +65,8 @@ const published: readonly {
     machines: 29,
     plan: {
       proposer: [
-        { sends: ['canvass', 'heartbeat', 'p1a', 'ping', 'relayed'] },
+        // Buckets add `leaderIs`, by which a controller finds the leader.
+        { sends: ['canvass', 'heartbeat', 'leaderIs', 'p1a', 'ping', 'relayed'] },
         { sends: ['p2a'], by: '(s)' },
         { sends: ['gone', 'out'], by: '(s)' },
       ],
@@ -70,7 +74,7 @@ const published: readonly {
         { sends: ['consent', 'p1b', 'pong'] },
         { sends: ['nack', 'p1bLog', 'p2aRaises', 'p2b'], by: '(s)' },
       ],
-      store: [{ sends: channelsFrom(shipped('paxos'), 'store') }],
+      store: [{ sends: channelsFrom(paxosWithBuckets, 'store') }],
     },
     // The acceptor cannot be partitioned without a coordinator.
     never: { acceptor: [{ sends: ['nack', 'p1b', 'p1bLog', 'p2b'], by: '(s)' }] },
@@ -100,8 +104,8 @@ for (const { name, machines, plan, never } of published) {
     soakUnless(name === 'voting'),
     async () => {
       const { saturated } = await optimizeText(
-        { name, machines },
-        flatText({ name }),
+        { name, machines, keepsLog: true },
+        shippedText(name),
         () => {},
         rules,
       );
