@@ -76,14 +76,16 @@ function columnShare(column: KeyDistribution, processes: number): number {
   return Math.max(Math.ceil(distinct / processes) / distinct, heaviest);
 }
 
+/** The busiest of 256 equal groups exceeds this many standard deviations in under 1 % of the samples. */
+const deviationsMax = 4;
+
 /**
  * Returns the busiest group's share as a function of their number. `buckets` has the commands of each
  * bucket, because few keys need not spread evenly over them.
  */
 export function busiestGroupShare(buckets: ReadonlyMap<number, number>): (count: number) => number {
   const total = sum([...buckets.values()]);
-  // Keys that reach most buckets are taken as uniform, so that the error of the sample does not count.
-  const isSpread = buckets.size === 0 || buckets.size > bucketCount / 2;
+  const reachesMost = buckets.size > bucketCount / 2;
   const shares: number[] = [];
   for (let count = 1; count <= bucketCount; count++) {
     const loads = new Array<number>(count).fill(0);
@@ -92,8 +94,12 @@ export function busiestGroupShare(buckets: ReadonlyMap<number, number>): (count:
       loads[group] = at(loads, group) + commands;
     }
     const even = Math.ceil(bucketCount / count) / bucketCount;
+    const most = Math.max(...loads);
+    // Many keys count as uniform unless the sample is too uneven for that.
+    const isChance = most <= even * total + deviationsMax * Math.sqrt(even * total);
+    const isEven = total === 0 || (reachesMost && isChance);
     // A plan never has more groups than it needs, so a count that is worse than a smaller one is not chosen.
-    shares.push(Math.min(shares.at(-1) ?? 1, isSpread ? even : Math.max(...loads) / total));
+    shares.push(Math.min(shares.at(-1) ?? 1, isEven ? even : most / total));
   }
   return (count) => at(shares, Math.min(count, bucketCount) - 1);
 }

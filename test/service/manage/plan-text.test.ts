@@ -50,6 +50,14 @@ test('the prediction counts only the groups that the keys of the workload reach'
   expect([2, 64, 128].map(busiestGroupShare(neighbours))).toEqual([1, 1, 1 / 2]);
 });
 
+test('keys in many buckets count as uniform only within the error of the sample', () => {
+  const sharesOf = (buckets: number, commands: (bucket: number) => number) =>
+    busiestGroupShare(new Map(Array.from({ length: buckets }, (_, b) => [b, commands(b)])));
+  expect(sharesOf(256, (bucket) => (bucket < 128 ? 129 : 127))(2)).toBe(1 / 2);
+  expect(sharesOf(256, (bucket) => (bucket < 128 ? 192 : 64))(2)).toBe(3 / 4);
+  expect(sharesOf(160, () => 200)(2)).toBe(4 / 5);
+});
+
 test('the clients of a fixed deployment cannot give orders', () => {
   const { requests } = describeService(meter.program);
   expect(requests.map(({ name }) => name)).toEqual(['note', 'show']);
