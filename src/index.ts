@@ -23,20 +23,16 @@ import type { PlanUse } from './language/plan/check-document.ts';
 import type { PlanDocument } from './language/plan/document.ts';
 import { type ImportReader, inLinkedText } from './language/syntax/link.ts';
 import { type Checked, type LoadOptions, loadProgram } from './language/syntax/load.ts';
-import {
-  type Optimized,
-  type OptimizeRequest,
-  optimize as runOptimizer,
-} from './optimizer/optimize.ts';
+import type { Optimized, OptimizeRequest } from './optimizer/optimize.ts';
 import type { Rule } from './optimizer/rewrite/rule.ts';
 import { searchLimits } from './optimizer/rewrite/saturate.ts';
 import { type Analysis, analyzeWithRules } from './tools/api/analyze.ts';
-import { withDirectory } from './tools/api/directory.ts';
 import { createExplainer } from './tools/api/explain.ts';
 import { missingFunctions } from './tools/api/external-functions.ts';
 import { importsBeside } from './tools/api/import-files.ts';
 import { invariantProofs } from './tools/api/invariant-proofs.ts';
 import { type LoadedPlan, loadPlan, specificationOf } from './tools/api/load.ts';
+import { optimizeWithDirectory } from './tools/api/optimize.ts';
 import { type CheckedStep, planProofs } from './tools/api/plan-proofs.ts';
 import { type CheckedObligation, type Proofs, scriptFiles } from './tools/api/proofs.ts';
 import { type SimulateOptions, type Simulation, simulateAndCheck } from './tools/api/simulate.ts';
@@ -117,7 +113,7 @@ export async function optimize(
 ): Promise<Result<Optimized, Diagnostics>> {
   const linked = linkProgram(source, readImport);
   if (linked.kind === 'err') return linked;
-  const result = await runOptimizer({
+  const result = await optimizeWithDirectory({
     objective: 'throughput',
     model: nodeModel,
     rules,
@@ -130,9 +126,7 @@ export async function optimize(
     ...options,
     source: linked.value,
   });
-  return mapErr(map(result, withDirectory), (diagnostics) =>
-    inLinkedText(diagnostics, linked.value),
-  );
+  return mapErr(result, (diagnostics) => inLinkedText(diagnostics, linked.value));
 }
 
 export interface AnalyzeOptions {

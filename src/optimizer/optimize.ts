@@ -28,6 +28,7 @@ import type { MeasuredLoad } from '../engine/sim/profile/profiler.ts';
 import { verify } from '../engine/verify/verify.ts';
 import { withParameters } from '../language/ir/constant.ts';
 import type { Program } from '../language/ir/program.ts';
+import { isReplicated } from '../language/ir/schema.ts';
 import { machinesOf } from '../language/ir/size.ts';
 import { staleStores } from '../language/ir/stale.ts';
 import { planProblems } from '../language/plan/check.ts';
@@ -155,6 +156,8 @@ export interface Optimized {
   /** The e-graph of the services, and the terms of it that the plan uses. */
   readonly services: ServiceSpace;
   readonly terms: readonly ServiceTerm[];
+  /** False if the plan can only have a fixed deployment. */
+  readonly hasBuckets: boolean;
   /** The search of their expansion. */
   readonly saturated: Saturated;
   readonly extracted: Extracted;
@@ -230,7 +233,7 @@ export function savesMachines(request: Omit<OptimizeRequest, 'source'>): boolean
  * primary and its backup are, so they share hosts only if the program does not fit otherwise.
  */
 function mayShareHosts({ written, program }: Checked, cluster: Cluster, request: OptimizeRequest) {
-  if (written.roles.some(({ log }) => log)) return request.sharesHosts ?? savesMachines(request);
+  if (isReplicated(written)) return request.sharesHosts ?? savesMachines(request);
   return placeOnMachines(describeRoles(program), cluster).length > (cluster.machines ?? Infinity);
 }
 
@@ -372,7 +375,8 @@ async function bestCheckedPlan(
     const placed = withPlacements(restated, input.cluster);
     const document = withCertificate(placed, results, solver.engine, assumed);
     const { variant, saturated, extracted, reached } = best;
-    const services = { services: input.services, terms: variant.terms };
+    const hasBuckets = 'movable' in variant.checked && variant.checked.movable.length > 0;
+    const services = { services: input.services, terms: variant.terms, hasBuckets };
     return ok({ document, ...services, saturated, extracted, reached, certificates: results });
   }
 }

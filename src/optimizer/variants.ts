@@ -18,7 +18,7 @@ import type { Family, ServiceParts } from '../language/replication/design.ts';
 import { bucketsOf } from '../language/replication/movable.ts';
 import { type Checked, type Designed, withDesign } from '../language/syntax/load.ts';
 import type { Solver } from '../proof/smt/solver.ts';
-import { findBucketKeys } from './bucket-keys.ts';
+import { expandWithBuckets } from './buckets.ts';
 import { type ComponentLoad, type Measured, roleLoads } from './extract/component-load.ts';
 import { type CostModel, timeOf } from './extract/cost-model.ts';
 import type { Count } from './extract/count.ts';
@@ -120,14 +120,15 @@ async function withBuckets(
   // The flat rules partition a role without a log, which its buckets would prevent.
   if (!isReplicated(written) || bucketsOf(written, {}).kind === 'err') return original;
   const terms = at(services, 0).filter(isDirect);
-  const keys = await findBucketKeys(original.checked, keysBySkew(original, terms), options.solver);
+  const candidates = keysBySkew(original, terms);
+  const checked = await expandWithBuckets(original.checked, candidates, options.solver);
   const term = defined(
-    terms.find((each) => each.keys === keys),
+    terms.find((each) => each.keys === checked.design[each.role]?.keys),
     'the keys are those of a term',
   );
-  const found = await variantWith(original, term, options);
+  const found = await profiled(checked, original.terms.with(0, term), options);
   if (typeof found === 'string') return original;
-  const summary = summaryOf(found.checked, term);
+  const summary = summaryOf(checked, term);
   return { ...found, step: { rule: BUCKETS_RULE, role: term.role, summary, before: original } };
 }
 
@@ -158,12 +159,14 @@ export function sparesOf(variants: readonly Variant[]): ReadonlyMap<string, numb
   return new Map(counts.flatMap(({ role, min }) => (role === null ? [] : [[role, min]])));
 }
 
+type Profiled = Omit<Variant, 'step'> & { readonly checked: Designed };
+
 /** Expands and profiles the design with another term for one service. Returns the reason if that fails. */
 async function variantWith(
   before: Variant,
   term: ServiceTerm,
-  { measure, functions }: VariantOptions,
-): Promise<(Omit<Variant, 'step'> & { readonly checked: Designed }) | string> {
+  options: VariantOptions,
+): Promise<Profiled | string> {
   const terms = before.terms.map((each) => (each.role === term.role ? term : each));
   const design = Object.fromEntries(
     terms.map(({ role, isBatched, keys, hasGroups, reads }) => [
@@ -172,11 +175,18 @@ async function variantWith(
     ]),
   );
   const designed = withDesign(before.checked, design);
-  if (designed.kind === 'err') return designed.error;
-  const checked = designed.value;
+  return designed.kind === 'err' ? designed.error : profiled(designed.value, terms, options);
+}
+
+async function profiled(
+  checked: Designed,
+  terms: readonly ServiceTerm[],
+  { measure, functions }: VariantOptions,
+): Promise<Profiled | string> {
+  const { program, design } = checked;
   const profile = await measure(checked);
   if (typeof profile === 'string') return profile;
-  const measured = { program: checked.program, profile };
+  const measured = { program, profile };
   const counts = [
     ...checked.families.map((family) => groupCount(measured, family, design, functions)),
     ...checked.services.map((parts) => batcherCount(measured, parts)),

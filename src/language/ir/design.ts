@@ -25,6 +25,13 @@ export const BUCKETS_RULE = 'partition/buckets';
 /** By the name of the role. */
 export type Design = Readonly<Record<string, ServiceDesign>>;
 
+/** Returns the design that adds only the buckets. With `keys`, the program has one replicated role. */
+export function directDesign({ roles }: Program, keys: Keys | null): Design {
+  const replicated = roles.filter(({ log }) => log !== undefined);
+  const direct = { isBatched: false, keys, hasGroups: false };
+  return Object.fromEntries(replicated.map(({ name }) => [name, direct]));
+}
+
 export function designOf(design: Design, role: string): ServiceDesign | undefined {
   return Object.hasOwn(design, role) ? design[role] : undefined;
 }

@@ -48,9 +48,18 @@ export function isReplicated({ roles }: Pick<Program, 'roles'>): boolean {
   return roles.some(({ log }) => log !== undefined);
 }
 
-/** Returns the external roles of applications. Only a managed deployment admits the operator. */
-export function clientRoles({ roles }: Pick<Program, 'roles'>): readonly Role[] {
-  return roles.filter(({ name, external }) => external && !isOperator(name));
+/** Checks whether the role stands for applications. The operator is external, but is no client. */
+export function isClient(program: Pick<Program, 'roles'>, role: string): boolean {
+  return isExternal(program, role) && !isOperator(role);
+}
+
+export function clientRoles(program: Pick<Program, 'roles'>): readonly Role[] {
+  return program.roles.filter(({ name }) => isClient(program, name));
+}
+
+/** Returns the roles that may connect to a deployment. Only a managed one admits the operator. */
+export function admittedRoles(program: Program, isManaged: boolean): readonly Role[] {
+  return isManaged ? program.roles.filter(({ external }) => external) : clientRoles(program);
 }
 
 /** Checks whether the name is that of a channel on which clients send. */

@@ -1,12 +1,12 @@
 /** The entry point of the front end: parses, checks and expands a source text. */
 
-import { at, defined } from '../../base/assert.ts';
+import { at, defined, invariant } from '../../base/assert.ts';
 import { type Diagnostic, hasErrors, inSourceOrder } from '../../base/diagnostic.ts';
 import { filesOf } from '../../base/linked-source.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
 import { parameterValues, withParameters } from '../ir/constant.ts';
-import { type Design, designOf } from '../ir/design.ts';
+import { type Design, designOf, directDesign } from '../ir/design.ts';
 import { codePlacesIn } from '../ir/method.ts';
 import { namesIn } from '../ir/names.ts';
 import type { Program } from '../ir/program.ts';
@@ -167,7 +167,9 @@ export function contractOf(
 }
 
 /** A program whose replicated roles are expanded by a design. */
-export type Designed = Checked & Pick<Expanded, 'services' | 'families' | 'movable'>;
+export interface Designed extends Checked, Pick<Expanded, 'services' | 'families' | 'movable'> {
+  readonly design: Design;
+}
 
 /** Returns the expansion of a design with the numbers of batchers and groups that `plan` has. */
 export function withCountsOf(plan: Program, { program, services, families }: Designed): Program {
@@ -204,7 +206,14 @@ export function withDesign(
   validateProgram(program);
   const { services, families, movable } = expanded;
   const spans = spansAfter(expanded, writtenSpans);
-  return ok({ ...checked, services, families, movable, program, spans });
+  return ok({ ...checked, design, services, families, movable, program, spans });
+}
+
+/** Expands the direct design, in which each replicated role keeps all its facts in one bucket. */
+export function expandWithoutKeys(checked: Checked): Designed {
+  const designed = withDesign(checked, directDesign(checked.written, null));
+  invariant(designed.kind === 'ok', 'a design without keys or batches fits every program');
+  return designed.value;
 }
 
 function whyDesignMisfits(written: Program, design: Design): string | null {

@@ -8,6 +8,7 @@ import { canonicalJson, sha256 } from '../../base/digest.ts';
 import { sortedBy } from '../../base/order.ts';
 import { parameterValues } from '../../language/ir/constant.ts';
 import { printProgram } from '../../language/ir/print/program.ts';
+import { isReplicated } from '../../language/ir/schema.ts';
 import type { LogStatus } from '../../language/plan/document.ts';
 import type { Log } from '../../language/replication/ports.ts';
 import type { Checked } from '../../language/syntax/load.ts';
@@ -33,14 +34,18 @@ export const shippedRecords: readonly ProofRecord[] = [
 export function recordOf({ program, entry, host, ports }: Log): ProofRecord {
   const text = printProgram({ ...program, parameters: [] });
   const roles = program.roles.map((role) => ({ ...role, timers: [] }));
-  const untimed = printProgram({ ...program, parameters: [], roles });
-  const isOnlyPeriod = (name: string): boolean =>
-    text.split(/\W+/).includes(name) && !untimed.split(/\W+/).includes(name);
+  const words = wordsOf(text);
+  const untimed = wordsOf(printProgram({ ...program, parameters: [], roles }));
+  const isOnlyPeriod = (name: string): boolean => words.has(name) && !untimed.has(name);
   const values = [...parameterValues(program)].filter(([name]) => !isOnlyPeriod(name));
   return {
     text: sha256(canonicalJson([text, entry, host, [...ports]])),
     parameters: Object.fromEntries(values),
   };
+}
+
+function wordsOf(text: string): ReadonlySet<string> {
+  return new Set(text.split(/\W+/));
 }
 
 /** Names a record by the hash of its text and parameters. */
@@ -74,7 +79,7 @@ export function logStatuses(
 /** Lists what every plan of the program assumes of its templates and logs. */
 export function trustedParts({ written }: Checked, logs: readonly LogStatus[]): readonly string[] {
   const hasSessions = written.channels.some(({ flags }) => flags.once);
-  if (written.roles.every(({ log }) => log === undefined)) {
+  if (!isReplicated(written)) {
     return hasSessions ? ['the sessions are correct (trusted, not proved)'] : [];
   }
   const templates = `the replica${hasSessions ? ', the sessions' : ''} and the moves of keys`;

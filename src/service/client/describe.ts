@@ -11,9 +11,9 @@ import {
 } from '../../language/ir/expression.ts';
 import type { Channel, HistoryOperation, Program } from '../../language/ir/program.ts';
 import {
+  admittedRoles,
   baseRole,
   channelNamed,
-  clientRoles,
   roleNamed,
   selectorsOf,
 } from '../../language/ir/schema.ts';
@@ -52,8 +52,7 @@ export function describeService(
   const buckets = new Map(movable.flatMap(({ inputs }) => Object.entries(inputs)));
   const topology = wireTopology(program, {});
   const isExternal = (role: string): boolean => roleNamed(program, role)?.external === true;
-  const served =
-    movable.length > 0 ? program.roles.filter(({ external }) => external) : clientRoles(program);
+  const served = admittedRoles(program, movable.length > 0);
   const isServed = (role: string): boolean => served.some(({ name }) => name === role);
   const channelOf = (channel: Channel, role: string): ServiceChannel => ({
     name: channel.name,

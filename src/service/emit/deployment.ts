@@ -15,6 +15,7 @@ import {
   type Topology,
   type TopologyNode,
 } from '../../engine/exec/topology.ts';
+import { admittedRoles } from '../../language/ir/schema.ts';
 import type { PlacedMachine } from '../../language/plan/document.ts';
 import { fileNameOf } from '../wire/identity.ts';
 import { folderOfNode, type NamedHost } from '../wire/named-hosts.ts';
@@ -131,9 +132,8 @@ export function describeDeployment(
         ({ role }) => plan.roles.find(({ name }) => name === role)?.utilization ?? 0,
       ),
     );
-  // The controller of a managed deployment connects to nodes too.
-  const externals = topology.program.roles.filter(({ external }) => external);
-  const clientFacing = new Set(clientFacingNodes(topology, options.partOf ? externals : undefined));
+  const admitted = admittedRoles(topology.program, Boolean(options.partOf));
+  const clientFacing = new Set(clientFacingNodes(topology, admitted));
   const groups = sets.map((set): Group => {
     const nodes = nodesOf(set.hosts);
     const linked = new Set(nodes.flatMap((node) => linkedNodes(topology, node)));

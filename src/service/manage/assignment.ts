@@ -20,30 +20,34 @@ export interface Staffing {
 
 /** Retires the groups that do not stay, and adds the missing ones. */
 export function withTarget(catalog: Catalog, staffing: Staffing): Catalog {
-  let { nextGroup } = catalog;
   const { placement } = staffing;
   const kept = catalog.groups.filter(({ id }) => staffing.kept.includes(id));
   const keptDirectory = kept.find(({ isDirectory }) => isDirectory);
-  const keptData = kept.filter(({ isDirectory }) => !isDirectory);
-  const directoryId = keptDirectory?.id ?? nextGroup++;
-  const data = Array.from({ length: staffing.groups }, (_, index): Group => {
-    const added = { isDirectory: false, state: 'active', ...staffing.data } as const;
-    return keptData[index] ?? { id: nextGroup++, ...added, hosts: hostsOfGroup(placement, index) };
+  const keptData = kept.filter(({ isDirectory }) => !isDirectory).slice(0, staffing.groups);
+
+  // A new directory takes the first free number, and new data groups take the next ones.
+  const firstAdded = catalog.nextGroup + (keptDirectory === undefined ? 1 : 0);
+  const added = Array.from({ length: staffing.groups - keptData.length }, (_, index): Group => {
+    const hosts = hostsOfGroup(placement, keptData.length + index);
+    return { id: firstAdded + index, isDirectory: false, state: 'active', ...staffing.data, hosts };
   });
+  const data = [...keptData, ...added];
   const directory: Group = keptDirectory ?? {
-    id: directoryId,
+    id: catalog.nextGroup,
     isDirectory: true,
     state: 'active',
     ...staffing.directory,
     hosts: hostsOfDirectory(placement, at(data, 0).id),
   };
+
+  const active = [directory, ...data];
   const retiring = catalog.groups
-    .filter((each) => each !== directory && !data.includes(each))
+    .filter((each) => !active.includes(each))
     .map((each): Group => ({ ...each, state: 'retiring' }));
+  const groups = [...retiring, ...active].sort((a, b) => a.id - b.id);
   const ids = data.map(({ id }) => id);
   const wanted = [...spread(catalog.wanted.slice(0, bucketCount), ids), directory.id];
-  const groups = [...retiring, directory, ...data].sort((a, b) => a.id - b.id);
-  return { ...catalog, groups, nextGroup, wanted, problem: undefined };
+  return { ...catalog, groups, nextGroup: firstAdded + added.length, wanted, problem: undefined };
 }
 
 /** Gives the groups equal shares, and moves as few buckets as possible. The same groups keep theirs. */

@@ -83,6 +83,10 @@ export function withGroups(target: Target, groups: number): Target {
   return { ...target, groups, capacity: (target.capacity * groups) / target.groups };
 }
 
+export function processesOf({ release, groups, directory }: Target): number {
+  return groups * release.processes + directory.processes;
+}
+
 /** The request cannot be carried out, however often it is tried. Its message says what to do. */
 export class Refusal extends Error {
   override readonly name: string = 'Refusal';

@@ -1,25 +1,31 @@
 /** Loads the directory of a managed deployment, `protocols/std/directory.ir`. */
 
 import { invariant } from '../../base/assert.ts';
-import { ok } from '../../base/result.ts';
+import { err, ok, type Result } from '../../base/result.ts';
 import { bucketCount } from '../../language/ir/buckets.ts';
 import { printProgram } from '../../language/ir/print/program.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
-import { bucketsOf } from '../../language/replication/movable.ts';
 import {
   type Checked,
   type Designed,
   loadProgram,
   withDesign,
 } from '../../language/syntax/load.ts';
-import type { Optimized } from '../../optimizer/optimize.ts';
 import { readShipped } from './import-files.ts';
 
 /** The directory is nearly idle, so its timers would be most of its work. */
 const periodsMs = { beatMs: 200, checkMs: 600, remindMs: 2000, reportMs: 400 };
 
-/** Returns the directory that survives `f` crashes: as it is written, and with its own bucket. */
-export function loadDirectory(f: number): { readonly original: Checked; readonly base: Designed } {
+/** A program that is deployed without a plan. */
+export interface ExpandedProgram {
+  readonly original: Checked;
+  /** Its expansion with buckets, and the text of that. */
+  readonly base: Designed;
+  readonly text: string;
+}
+
+/** Returns the directory that survives `f` crashes. */
+export function loadDirectory(f: number): ExpandedProgram {
   const text = readShipped('std/directory.ir');
   invariant(text.kind === 'ok', 'the directory is shipped');
   const source = { name: 'directory.ir', text: text.value };
@@ -28,19 +34,17 @@ export function loadDirectory(f: number): { readonly original: Checked; readonly
   const buckets = new Map([['directory', { keys: null, lo: bucketCount, hi: bucketCount + 1 }]]);
   const base = withDesign(original.value, {}, ok(buckets));
   invariant(base.kind === 'ok', 'the directory has no design');
-  return { original: original.value, base: base.value };
+  return { original: original.value, base: base.value, text: printProgram(base.value.program) };
 }
 
-/** Adds the text of its directory to a plan that has buckets. */
-export function withDirectory(optimized: Optimized): Optimized {
-  const { document, services } = optimized;
-  const { design } = document;
-  if (design === undefined || bucketsOf(services.written, design).kind === 'err') return optimized;
-  const directory = printProgram(loadDirectory(toleratedBy(document)).base.program);
-  return { ...optimized, document: { ...document, directory } };
+/** Returns the directory that this compiler gives a plan. It survives as many crashes as the weakest log. */
+export function directoryFor({ plan }: PlanDocument): ExpandedProgram {
+  return loadDirectory(Math.min(...(plan.groups ?? []).map(({ tolerates }) => tolerates)));
 }
 
-/** Returns the number of crashes that a plan's directory survives, which is that of its weakest log. */
-export function toleratedBy({ plan }: PlanDocument): number {
-  return Math.min(...(plan.groups ?? []).map(({ tolerates }) => tolerates));
+/** Like `directoryFor`, but returns the reason if the plan holds another text. */
+export function directoryIn(document: PlanDocument): Result<ExpandedProgram, string> {
+  const shipped = directoryFor(document);
+  if (shipped.text === document.directory) return ok(shipped);
+  return err('its directory differs from the one that this compiler ships');
 }

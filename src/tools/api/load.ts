@@ -136,7 +136,8 @@ function baseOf(
   { design }: PlanDocument,
   plan: Program,
 ): Result<Designed, string> {
-  if (design === undefined) return ok({ ...original, services: [], families: [], movable: [] });
+  if (design === undefined)
+    return ok({ ...original, design: {}, services: [], families: [], movable: [] });
   const designed = withDesign(original, design);
   if (designed.kind === 'err') return designed;
   return ok({ ...designed.value, program: withCountsOf(plan, designed.value) });

@@ -4,14 +4,14 @@
  */
 
 import { at } from '../../base/assert.ts';
+import { ok } from '../../base/result.ts';
 import { BUCKETS_RULE } from '../../language/ir/design.ts';
-import { printProgram } from '../../language/ir/print/program.ts';
 import type { LogStatus, PlanDocument } from '../../language/plan/document.ts';
 import { findRefutation, type Verifier } from '../../optimizer/refute.ts';
 import { findEdit, linksOf, unrecordedAssumptions } from '../../proof/certify/chain.ts';
 import type { StepCertificate } from '../../proof/certify/proof.ts';
 import { logStatuses, trustedParts } from '../../proof/certify/trusted.ts';
-import { loadDirectory, toleratedBy } from './directory.ts';
+import { directoryIn } from './directory.ts';
 import { type CheckedLink, checkLink, type ProofOptions, type Proofs, proofsOf } from './proofs.ts';
 import { findReplacedTemplate } from './templates.ts';
 import { verifyInWorkers } from './verify-pool.ts';
@@ -53,12 +53,10 @@ export async function planProofs(
   options: ProofOptions,
   search: RefutationOptions = { functionsFile: null },
 ): Promise<PlanProofs> {
-  const directory = shippedDirectoryOf(document);
-  const edit =
-    findEdit(document) ?? findReplacedTemplate(document) ?? findOtherDirectory(document, directory);
-  if (edit !== null) {
-    return { ...proofsOf([]), verdict: 'refuted', steps: [], mismatches: [edit], assumptions: [] };
-  }
+  const directory = document.directory === undefined ? ok(null) : directoryIn(document);
+  const edit = findEdit(document) ?? findReplacedTemplate(document);
+  if (edit !== null) return refutedBy(edit);
+  if (directory.kind === 'err') return refutedBy(directory.error);
   const { trace, certificate, brokenDependencies } = document;
   const first = trace.length === 0 ? 0 : 1;
   const chain = linksOf(document);
@@ -75,6 +73,8 @@ export async function planProofs(
   const mismatches = options.signal.aborted ? [] : unrecordedAssumptions(document, links);
   const { original } = at(chain, 0);
   const logs = original ? logStatuses(original, options.localRecords) : [];
+  const directoryLog =
+    directory.value && at(logStatuses(directory.value.original, options.localRecords), 0);
   const trusted = original ? trustedParts(original, logs) : [];
   const assumptions = [
     ...trusted,
@@ -83,18 +83,10 @@ export async function planProofs(
   ];
   const verifier = workerVerifier(search, options.signal);
   const steps: CheckedStep[] = [];
-  for (const [index, { rule, status, checks, problems, elapsedMs }] of links.entries()) {
-    const isSuspect = status === 'failed' && !options.signal.aborted;
+  for (const [index, link] of links.entries()) {
+    const isSuspect = link.status === 'failed' && !options.signal.aborted;
     const refutation = isSuspect ? await findRefutation(at(chain, index), verifier) : null;
-    const unrefuted = status === 'certified' ? status : 'uncertified';
-    steps.push({
-      step: first + index,
-      rule,
-      status: refutation === null ? unrefuted : 'refuted',
-      queries: checks.length,
-      problems: refutation === null ? problems : [refutation, ...problems],
-      ...(elapsedMs === undefined ? {} : { elapsedMs }),
-    });
+    steps.push(stepOf(link, first + index, refutation));
   }
   const isRefuted = mismatches.length > 0 || steps.some(({ status }) => status === 'refuted');
   const provesNothing =
@@ -106,22 +98,27 @@ export async function planProofs(
     steps,
     mismatches,
     ...(logs.length > 0 && { logs }),
-    ...(directory && { directory: at(logStatuses(directory.original, options.localRecords), 0) }),
+    ...(directoryLog && { directory: directoryLog }),
     assumptions: [...new Set(assumptions)],
     ...(brokenDependencies === undefined ? {} : { brokenDependencies }),
   };
 }
 
-function shippedDirectoryOf(document: PlanDocument): ReturnType<typeof loadDirectory> | null {
-  return document.directory === undefined ? null : loadDirectory(toleratedBy(document));
+function stepOf(link: CheckedLink, step: number, refutation: string | null): CheckedStep {
+  const { rule, status, checks, problems, elapsedMs } = link;
+  const unrefuted = status === 'certified' ? status : 'uncertified';
+  return {
+    step,
+    rule,
+    status: refutation === null ? unrefuted : 'refuted',
+    queries: checks.length,
+    problems: refutation === null ? problems : [refutation, ...problems],
+    ...(elapsedMs === undefined ? {} : { elapsedMs }),
+  };
 }
 
-function findOtherDirectory(
-  { directory }: PlanDocument,
-  shipped: ReturnType<typeof loadDirectory> | null,
-): string | null {
-  if (shipped === null || printProgram(shipped.base.program) === directory) return null;
-  return 'its directory differs from the one that this compiler ships';
+function refutedBy(edit: string): PlanProofs {
+  return { ...proofsOf([]), verdict: 'refuted', steps: [], mismatches: [edit], assumptions: [] };
 }
 
 /**

@@ -1,44 +1,34 @@
 /** Describes the text of a plan, and that of its directory, as a controller needs them. */
 
 import { at, defined, invariant } from '../../base/assert.ts';
-import { groupBy } from '../../base/collections.ts';
 import { sha256 } from '../../base/digest.ts';
-import { sortedBy } from '../../base/order.ts';
 import { wireTopology } from '../../engine/exec/topology.ts';
 import type { MovableRole } from '../../language/ir/buckets.ts';
 import { parameterValues, withParameters } from '../../language/ir/constant.ts';
-import type { Design } from '../../language/ir/design.ts';
-import type { Keys } from '../../language/ir/partition-key.ts';
 import { printProgram } from '../../language/ir/print/program.ts';
-import type { Program, Role } from '../../language/ir/program.ts';
-import { baseRole, channelNamed, isReplicated, roleNamed } from '../../language/ir/schema.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { channelNamed, isReplicated, roleNamed } from '../../language/ir/schema.ts';
 import { idempotentIdMin } from '../../language/ir/sessions.ts';
-import { machinesOf, membersOf } from '../../language/ir/size.ts';
+import { machinesOf } from '../../language/ir/size.ts';
 import { hasLattice, type SourceTypes } from '../../language/ir/type.ts';
-import type { PlanDocument, PlanRole } from '../../language/plan/document.ts';
+import type { PlanDocument } from '../../language/plan/document.ts';
 import { bindingPlacement } from '../../language/plan/machines.ts';
 import { bucketTemplates } from '../../language/replication/buckets.ts';
 import type { TemplateName } from '../../language/replication/expand.ts';
-import { bucketsOf, onlyRoleOf } from '../../language/replication/movable.ts';
+import { bucketsOf } from '../../language/replication/movable.ts';
 import {
   type Checked,
   type Designed,
+  expandWithoutKeys,
   loadProgram,
-  withDesign,
 } from '../../language/syntax/load.ts';
 import { describeService } from '../../service/client/describe.ts';
-import {
-  type Placement,
-  programOf,
-  type Release,
-  type Target,
-  withSpread,
-} from '../../service/manage/release.ts';
-import { colocate } from '../../service/runtime/supervisor/colocation.ts';
+import { type Release, type Target, withSpread } from '../../service/manage/release.ts';
 import { clausePlaces } from './clause-places.ts';
-import { loadDirectory } from './directory.ts';
+import { directoryIn, type ExpandedProgram, loadDirectory } from './directory.ts';
 import { readShipped } from './import-files.ts';
 import type { Texts } from './load.ts';
+import { placementOf } from './placement.ts';
 
 /** Returns the reason if the plan can only have a fixed deployment. */
 export function targetOfPlan(texts: Texts, document: PlanDocument): Target | string {
@@ -53,71 +43,35 @@ export function targetOfPlan(texts: Texts, document: PlanDocument): Target | str
     return 'its plan has no buckets; optimize the program again';
   }
   if (cost.routeClients) return 'its clients address partitions; optimize without --route-clients';
+  const directory = directoryIn(document);
+  if (directory.kind === 'err') return `${directory.error}; optimize the program again`;
   const groups = plan.groups?.[0]?.count ?? 1;
-  const sharesHosts = groups === 1 && running.program.hosts !== undefined;
-  const release = releaseOf({ original, running, base }, { text: ir, design, sharesHosts });
-  const directory = directoryOf(release.tolerates);
-  if (directory.text !== document.directory) {
-    return 'its directory is not the one of this version; optimize the program again';
-  }
-  const placement = placementOf(running.program, base, directory, plan.roles);
-  const zones = bindingPlacement(document)?.map(({ zone }) => zone);
-  const spread = zones && { machines: zones.length, zones: new Set(zones).size };
-  const capacity = plan.predicted.throughput;
-  return withSpread({ release, groups, capacity, directory, placement }, spread);
-}
-
-/** `loads` is null for a program without a plan, whose members with one number share a host. */
-function placementOf(
-  program: Program,
-  { services }: Designed,
-  directory: Release,
-  loads: readonly PlanRole[] | null,
-): Placement {
-  const isShared = loads === null || program.hosts !== undefined;
-  const { nodes } = wireTopology(program, {});
-  const hosts = colocate(program);
-  const byGroup = [...groupBy(nodes, ({ group }) => group).values()];
-  const groups = byGroup.map((own) =>
-    own.map(({ index }, place) => (isShared ? at(hosts, index) : place)),
-  );
-
-  // The members of a role are on different machines, so the directory joins the least busy large one.
-  const { nodes: guests } = wireTopology(programOf(directory, 0), {});
-  const size = 1 + Math.max(...guests.map(({ member }) => member));
-  const batchers = services.map(({ batcher }) => batcher);
-  const candidates = program.roles.filter(
-    ({ name, external }) =>
-      !external && !batchers.includes(baseRole(program, name)) && membersOf(program, name) >= size,
-  );
-  const loadOf = ({ name }: Role) => loads?.find((each) => each.name === name)?.utilization ?? 0;
-  const [role] = sortedBy(candidates, loadOf);
-  const first = at(groups, 0);
-  const hostOf = (member: number): number => {
-    const place = at(byGroup, 0).findIndex(
-      (node) => node.role === role?.name && node.member === member,
-    );
-    return first[place] ?? Math.max(...groups.flat()) + 1 + member;
+  const isShared = running.program.hosts !== undefined;
+  const options = { text: ir, sharesHosts: isShared && groups === 1 };
+  const service = { program: running.program, services: base.services };
+  const target = {
+    release: releaseOf({ original, running, base }, options),
+    groups,
+    capacity: plan.predicted.throughput,
+    directory: releaseOfExpansion(directory.value),
+    placement: placementOf(service, directory.value.base.program, { isShared, loads: plan.roles }),
   };
-  // The shift keeps the two likely leaders apart.
-  return { groups, directory: guests.map(({ member }) => hostOf((member + 1) % size)), isShared };
+  const zones = bindingPlacement(document)?.map(({ zone }) => zone);
+  return withSpread(target, zones && { machines: zones.length, zones: new Set(zones).size });
 }
 
-export function processesOf({ release, groups, directory }: Target): number {
-  return groups * release.processes + directory.processes;
+/** A program without a plan runs `base`, which only adds the buckets. Its nodes share hosts. */
+export function targetOfProgram(original: Checked, base: Designed): Target {
+  const release = releaseOfExpansion({ original, base, text: printProgram(base.program) });
+  const directory = loadDirectory(release.tolerates);
+  const placement = placementOf(base, directory.base.program, { isShared: true, loads: [] });
+  return { release, groups: 1, capacity: 0, directory: releaseOfExpansion(directory), placement };
 }
 
-/** A program that `bucketsOf` accepts gets the optimizer's first design, which only adds the buckets. */
-export function targetOfProgram(program: Checked, keys: Keys | null): Target {
+/** Like `targetOfProgram`, for a program whose roles cannot have buckets by key. */
+export function targetWithoutKeys(program: Checked): Target {
   const original = isReplicated(program.written) ? program : withBucketTemplates(program);
-  const role = onlyRoleOf(original.written);
-  const design = role && keys ? { [role]: { isBatched: false, keys, hasGroups: false } } : {};
-  const designed = withDesign(original, design);
-  invariant(designed.kind === 'ok', 'the search has expanded these keys');
-  const release = releaseOfExpansion(original, designed.value, design);
-  const directory = directoryOf(release.tolerates);
-  const placement = placementOf(designed.value.program, designed.value, directory, null);
-  return { release, groups: 1, capacity: 0, directory, placement };
+  return targetOfProgram(original, expandWithoutKeys(original));
 }
 
 function withBucketTemplates({ source, program }: Checked): Checked {
@@ -128,24 +82,17 @@ function withBucketTemplates({ source, program }: Checked): Checked {
   return loaded.value;
 }
 
-function directoryOf(tolerated: number): Release {
-  const { original, base } = loadDirectory(tolerated);
-  return releaseOfExpansion(original, base, {});
-}
-
-function releaseOfExpansion(original: Checked, base: Designed, design: Design): Release {
-  const options = { text: printProgram(base.program), design, sharesHosts: true };
-  return releaseOf({ original, running: base, base }, options);
+function releaseOfExpansion({ original, base, text }: ExpandedProgram): Release {
+  return releaseOf({ original, running: base, base }, { text, sharesHosts: true });
 }
 
 interface ReleaseOptions {
   /** The text of `running`. */
   readonly text: string;
-  readonly design: Design;
   readonly sharesHosts: boolean;
 }
 
-function releaseOf(texts: Required<Texts>, { text, design, sharesHosts }: ReleaseOptions): Release {
+function releaseOf(texts: Required<Texts>, { text, sharesHosts }: ReleaseOptions): Release {
   const { original, running, base } = texts;
   const { written, typed, library } = original;
   const nameOf = (template: TemplateName, parameter: string): string | undefined =>
@@ -176,7 +123,7 @@ function releaseOf(texts: Required<Texts>, { text, design, sharesHosts }: Releas
     sharesHosts,
     log: `${base.services.length > 0 ? 'batched ' : ''}${log}`,
     tolerates: tolerated.length === 0 ? 0 : Math.min(...tolerated),
-    keys: Object.values(design)[0]?.keys ?? null,
+    keys: Object.values(base.design)[0]?.keys ?? null,
     version: versionOf(written, typed, types),
     source: {
       name,

@@ -6,10 +6,10 @@ import type { Program } from '../../language/ir/program.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
 import { maximizesThroughput } from '../../language/plan/wording.ts';
 import { leastRelaxations } from '../../optimizer/extract/requirements.ts';
-import { type Optimized, optimize } from '../../optimizer/optimize.ts';
-import { withDirectory } from '../api/directory.ts';
+import type { Optimized } from '../../optimizer/optimize.ts';
 import { missingFunctions } from '../api/external-functions.ts';
 import { loadBounded } from '../api/load.ts';
+import { optimizeWithDirectory } from '../api/optimize.ts';
 import type { Context } from './context.ts';
 import { EXIT, type ExitStatus } from './exit-status.ts';
 import { type Failure, inputError, loadFailure, showDiagnostics, sourceError } from './failure.ts';
@@ -93,7 +93,7 @@ async function optimizeText(
   );
   const view = progressView(terminal);
   try {
-    const result = await optimize({
+    const result = await optimizeWithDirectory({
       ...request,
       functions,
       source,
@@ -115,7 +115,7 @@ async function optimizeText(
     }
     warnIfUncertified(terminal, result.value.document);
     const elapsedMs = Math.round(terminal.clock() - started);
-    const optimized = withDirectory(result.value);
+    const optimized = result.value;
     return ok({
       optimized,
       document: withTiming(

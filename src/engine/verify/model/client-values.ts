@@ -4,25 +4,23 @@
  */
 
 import { defined } from '../../../base/assert.ts';
-import { isOperator } from '../../../language/ir/buckets.ts';
 import { expressionsIn } from '../../../language/ir/clause.ts';
 import { evaluateInteger, parameterValues } from '../../../language/ir/constant.ts';
 import { type Expression, subexpressions } from '../../../language/ir/expression.ts';
 import type { Channel, Program } from '../../../language/ir/program.ts';
-import { baseRole, roleNamed } from '../../../language/ir/schema.ts';
+import { baseRole, isClient, isExternal } from '../../../language/ir/schema.ts';
 import { sessionOf } from '../../../language/ir/sessions.ts';
 import type { Lattice, Type } from '../../../language/ir/type.ts';
 import { memberCount } from '../../exec/topology.ts';
 import { equalValues, type Fact, makeMap, makeSet, type Value } from '../../exec/value.ts';
 
-/** Returns the channels from an external role to a role with processes. */
+/** Returns the channels from a client to a role with processes. */
 export function clientChannels(program: Program): readonly Channel[] {
-  const isExternal = (role: string): boolean => roleNamed(program, role)?.external === true;
-  const inputs = program.channels.filter(({ from, to }) => isExternal(from) && !isExternal(to));
-  // Moves have a model of their own, `protocols/moves/transfer.ir`.
-  const ofClients = inputs.filter(({ from }) => !isOperator(from));
+  const inputs = program.channels.filter(
+    ({ from, to }) => isClient(program, from) && !isExternal(program, to),
+  );
   // A client may acknowledge only what it has received, so that is no command.
-  return ofClients.filter((channel) => sessionOf(program, channel)?.ack !== channel);
+  return inputs.filter((channel) => sessionOf(program, channel)?.ack !== channel);
 }
 
 /** Chooses the scalars and collection sizes from which a value of any type is built. */

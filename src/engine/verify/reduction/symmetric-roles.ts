@@ -8,7 +8,6 @@
  */
 
 import { repeatUntilStable } from '../../../base/collections.ts';
-import { isOperator } from '../../../language/ir/buckets.ts';
 import {
   type Atom,
   type Clause,
@@ -21,7 +20,7 @@ import type { Channel, Program, Role } from '../../../language/ir/program.ts';
 import {
   baseRole,
   channelNamed,
-  roleNamed,
+  isClient,
   selectorsOf,
   visibleIn,
 } from '../../../language/ir/schema.ts';
@@ -46,13 +45,11 @@ function isSymmetric(program: Program, name: string): boolean {
  * and routing does not use them.
  */
 function isHidden(program: Program, name: string, channel: Channel): boolean {
-  const isExternal = (role: string): boolean => roleNamed(program, role)?.external === true;
   const holds = channel.columns.map((column) => holdsIds(program, name, column.type));
   if (channel.columns.some(({ type }) => ordersIds(program, name, type))) return false;
-  // No operator takes part in a search.
-  if (isOperator(channel.from) || isOperator(channel.to)) return true;
-  if (isExternal(channel.from) && baseRole(program, channel.to) === name) return false;
-  if (isExternal(channel.from) || isExternal(channel.to)) return !holds.includes(true);
+  const isRequest = isClient(program, channel.from);
+  if (isRequest && baseRole(program, channel.to) === name) return false;
+  if (isRequest || isClient(program, channel.to)) return !holds.includes(true);
   const ids = new Set(channel.columns.filter((_, at) => holds[at]).map((column) => column.name));
   const scope = { ids, meIsId: false };
   return selectorsOf(channel).every((expression) => kindOf(expression, scope) === 'other');

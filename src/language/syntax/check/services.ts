@@ -5,7 +5,7 @@ import { constantIn } from '../../ir/constant.ts';
 import { callsIn, type Expression, subexpressions } from '../../ir/expression.ts';
 import { expressionsOf } from '../../ir/pattern.ts';
 import type { Channel, Program, Role } from '../../ir/program.ts';
-import { baseRole, isExternal, onceChannels, roleNamed } from '../../ir/schema.ts';
+import { baseRole, isExternal, isReplicated, onceChannels, roleNamed } from '../../ir/schema.ts';
 import { sessionChannelNames } from '../../ir/sessions.ts';
 import { repliesTo } from '../../replication/once.ts';
 import type { Log } from '../../replication/ports.ts';
@@ -53,7 +53,7 @@ export function checkServices(
     ...(role.log === undefined ? [] : checkReplicated(program, role, unit)),
     ...onceChannels(program, role.name).flatMap((each) => checkOnce(program, each, unit)),
   ]);
-  if (all !== null && program.roles.every(({ log }) => log === undefined)) {
+  if (all !== null && !isReplicated(program)) {
     const first = program.roles.find(({ external }) => !external);
     found.push(syntaxMessages.report('IR0807', unit.spans.role(first?.name ?? ''), {}));
   }

@@ -377,8 +377,8 @@ function parseChannelOptions(c: Cursor): ChannelOptions | null {
       const dependency = parseDependency(c);
       if (dependency === null) return null;
       dependencies.push(dependency);
-    } else if (atOption('by')) route = parseRoute(c);
-    else if (atOption('group')) group = parseGroupKey(c);
+    } else if (atOption('by')) route = parseOptionValue(c, 'by', parseExpressions);
+    else if (atOption('group')) group = parseOptionValue(c, 'group', parseExpression);
     else {
       const name = flagNames.find((flag) => c.isWord(flag));
       if (name === undefined)
@@ -390,20 +390,13 @@ function parseChannelOptions(c: Cursor): ChannelOptions | null {
   return null;
 }
 
-function parseRoute(c: Cursor): ChannelItem['route'] | null {
+/** Parses `option (value)`. */
+function parseOptionValue<T>(c: Cursor, option: string, parse: (c: Cursor) => T | null): T | null {
   c.advance();
   const opened = c.currentSpan();
   if (!c.expect('(')) return null;
-  const route = c.descend(() => parseExpressions(c));
-  return route !== null && close(c, ')', 'this `by`', opened) ? route : null;
-}
-
-function parseGroupKey(c: Cursor): ChannelItem['group'] | null {
-  c.advance();
-  const opened = c.currentSpan();
-  if (!c.expect('(')) return null;
-  const key = c.descend(() => parseExpression(c));
-  return key !== null && close(c, ')', 'this `group`', opened) ? key : null;
+  const value = c.descend(() => parse(c));
+  return value !== null && close(c, ')', `this \`${option}\``, opened) ? value : null;
 }
 
 /** The flags that say whether a channel loses or duplicates messages. */

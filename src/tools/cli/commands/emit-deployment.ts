@@ -9,6 +9,7 @@ import { rate as rateText } from '../../../base/figures.ts';
 import { nameList } from '../../../base/quoted.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { wireTopology } from '../../../engine/exec/topology.ts';
+import { isReplicated } from '../../../language/ir/schema.ts';
 import { writePlan } from '../../../language/plan/codec.ts';
 import { bindingPlacement } from '../../../language/plan/machines.ts';
 import { rolesWithoutSpare } from '../../../language/plan/survival.ts';
@@ -31,6 +32,7 @@ import {
   managedFiles,
 } from '../../../service/emit/kubernetes.ts';
 import type { Target } from '../../../service/manage/release.ts';
+import { processesOf } from '../../../service/manage/release.ts';
 import { defaultClients } from '../../../service/runtime/authority.ts';
 import { makeFolder } from '../../../service/runtime/make-folder.ts';
 import { collectorFlags } from '../../../service/runtime/supervisor/child.ts';
@@ -38,7 +40,6 @@ import { namedHosts } from '../../../service/wire/named-hosts.ts';
 import { missingFunctions } from '../../api/external-functions.ts';
 import type { LoadedPlan } from '../../api/load.ts';
 import { compilerAssets, imageBundleFolders } from '../../api/shipped-folder.ts';
-import { processesOf } from '../../api/target.ts';
 import { EXIT } from '../exit-status.ts';
 import { type Failure, inputError } from '../failure.ts';
 import { readExterns } from '../input/dfir-engine.ts';
@@ -344,7 +345,7 @@ function report(
     lines.push(...field('Requests', [text], columns));
   }
   if (typeof first !== 'string') next.push(`${join(out, 'admin.sh')} status`);
-  else if (topology.program.written?.roles.some(({ log }) => log)) {
+  else if (isReplicated(topology.program.written ?? topology.program)) {
     lines.push(
       ...field('Fixed', [`\`optimize apply\` cannot change it, because ${first}`], columns),
     );

@@ -8,7 +8,7 @@ import { err, ok, type Result } from '../../../base/result.ts';
 import { staticVerdicts } from '../../../language/analysis/consistency/verdicts.ts';
 import { derivedFrom, namesReadBy } from '../../../language/ir/clause.ts';
 import type { Program } from '../../../language/ir/program.ts';
-import { roleNamed } from '../../../language/ir/schema.ts';
+import { isReplicated, roleNamed } from '../../../language/ir/schema.ts';
 import { machinesOf } from '../../../language/ir/size.ts';
 import { isStale, storesOf } from '../../../language/ir/stale.ts';
 import { applyReplacements } from '../../../language/plan/changes.ts';
@@ -58,7 +58,7 @@ function withStaleReads(checked: Checked): Pick<InputText, 'source' | 'guarantee
   if (reads.length === 0 || program !== written) {
     const expanded = 'lattice replicas of a role fail together, and have no sessions';
     const cause = reads.length > 0 ? expanded : (stores[0]?.obstacle ?? 'no reply reads state');
-    const hasLog = written.roles.some(({ log }) => log !== undefined);
+    const hasLog = isReplicated(written);
     return {
       source,
       guarantee: `linearizable${hasLog ? ', with a log' : ''}: ${cause}${repetitionText(written)}`,

@@ -4,6 +4,7 @@ import { defined } from '../../../base/assert.ts';
 import { memoized } from '../../../base/memoized.ts';
 import { err, map, ok, type Result } from '../../../base/result.ts';
 import type { Program } from '../../../language/ir/program.ts';
+import { isReplicated } from '../../../language/ir/schema.ts';
 import { machinesOf } from '../../../language/ir/size.ts';
 import { withReplication } from '../../../language/syntax/services.ts';
 import { importsBeside } from '../../api/import-files.ts';
@@ -67,8 +68,7 @@ export function withSingleReplicas(
   { source }: ProgramText,
   { written }: Program,
 ): ProgramText | null {
-  if (written === undefined || machinesOf(written) > 1 || written.roles.some(({ log }) => log))
-    return null;
+  if (written === undefined || machinesOf(written) > 1 || isReplicated(written)) return null;
   const guarantee =
     'linearizable. One process misses a requirement, so this is a plan for `--tolerate 0`.';
   const linked = link({ source: withReplication(source, { tolerate: 0 }), guarantee }, '.');

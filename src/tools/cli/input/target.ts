@@ -4,7 +4,7 @@ import type { PlanDocument } from '../../../language/plan/document.ts';
 import { bucketsOf, onlyRoleOf } from '../../../language/replication/movable.ts';
 import type { Target } from '../../../service/manage/release.ts';
 import type { Texts } from '../../api/load.ts';
-import { targetOfPlan, targetOfProgram } from '../../api/target.ts';
+import { targetOfPlan, targetOfProgram, targetWithoutKeys } from '../../api/target.ts';
 
 /** A loaded program, or a plan with its document. */
 export interface Deployable {
@@ -18,8 +18,8 @@ export async function targetOf({ texts, document }: Deployable): Promise<Target 
   const { original } = texts;
   const buckets = bucketsOf(original.written, {});
   if (buckets.kind === 'err') return buckets.error;
-  if (onlyRoleOf(original.written) === null) return targetOfProgram(original, null);
+  if (onlyRoleOf(original.written) === null) return targetWithoutKeys(original);
   // Only this search needs the solver.
-  const { bucketKeysOf } = await import('./bucket-keys.ts');
-  return targetOfProgram(original, await bucketKeysOf(original));
+  const { searchBuckets } = await import('./buckets.ts');
+  return targetOfProgram(original, await searchBuckets(original));
 }
