@@ -26,6 +26,8 @@ const options = {
     // Child processes have their own entry points, so that they load only what they need.
     'src/tools/api/verify-worker.ts',
     'src/tools/cli/commands/run/prepare-apart.ts',
+    'src/tools/cli/commands/manage/target-apart.ts',
+    'src/service/manage/compile-apart.ts',
     'src/service/measure/load-process.ts',
     'src/service/runtime/host-process.ts',
     'src/service/gateway/hosted.ts',

@@ -29,7 +29,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/service/dfir/build.ts',
     'src/service/runtime/runaway-calls.ts',
     'src/service/runtime/supervisor/child.ts',
-    'src/service/runtime/supervisor/code-generator.ts',
+    'src/service/runtime/supervisor/apart.ts',
     'src/service/measure/load-child.ts',
   ],
   'node:fs': [
@@ -133,7 +133,7 @@ const banned: readonly { readonly use: string; readonly allowed: readonly string
     allowed: [
       'src/tools/cli/',
       'src/tools/api/verify-worker.ts',
-      'src/service/runtime/supervisor/code-generator.ts',
+      'src/service/runtime/supervisor/apart.ts',
       'bench/',
       ...runtimeEdge,
     ],
@@ -374,8 +374,16 @@ test('a host loads only what runs generated code', () => {
   expect(loadedWith('src/engine/exec/compile.ts').some(generatesCode)).toBe(true);
 });
 
-test('a supervisor loads no front end, optimizer, solver or code generator', () => {
-  const folders = ['src/frontends/', 'src/optimizer/', 'src/egraph/', 'src/proof/', 'rules/'];
+test('a supervisor loads no parser, front end, optimizer, solver or code generator', () => {
+  const folders = [
+    'src/language/syntax/',
+    'src/language/replication/',
+    'src/frontends/',
+    'src/optimizer/',
+    'src/egraph/',
+    'src/proof/',
+    'rules/',
+  ];
   const compilerIn = (entry: string): readonly string[] =>
     loadedWith(entry).filter((path) => generatesCode(path) || isUnder(path, folders));
   expect(compilerIn('src/tools/cli/commands/run/command.ts')).toEqual([]);

@@ -134,3 +134,11 @@ export interface ClassVersion extends Partial<Declarations> {
     context: UpgradeContext,
   ) => readonly string[];
 }
+
+const embeddedCode = /\bextern(?: cost \S+)?\s+javascript ("[^"\\]*(?:\\.[^"\\]*)*")/;
+
+/** Finds the code of the first `javascript` function in a printed program, without the parser. */
+export function embeddedCodeIn(text: string): string | null {
+  const literal = embeddedCode.exec(text)?.[1];
+  return literal === undefined ? null : JSON.parse(literal);
+}

@@ -24,7 +24,7 @@ import { namedHosts } from '../wire/named-hosts.ts';
 import { printPeers } from '../wire/peers.ts';
 import { planHash } from '../wire/plan-hash.ts';
 import { decodeRecord, encodeRecord, type GroupRecord, Platform } from './platform.ts';
-import { programOf } from './release.ts';
+import { programOf } from './release-program.ts';
 
 const RECORD = 'program.group';
 const requestMs = 30_000;

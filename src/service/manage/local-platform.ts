@@ -7,16 +7,17 @@
 
 import { readdirSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
+import { withParameters } from '../../language/ir/constant.ts';
 import { type GroupAddress, type GroupRoom, groupName } from '../client/catalog.ts';
 import type { Authority } from '../runtime/authority.ts';
 import { makeFolder } from '../runtime/make-folder.ts';
 import { replaceFile } from '../runtime/replace-file.ts';
-import { generateApart, type RoleSources } from '../runtime/supervisor/code-generator.ts';
 import { HostPool } from '../runtime/supervisor/colocation.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import { Supervisor } from '../runtime/supervisor/supervisor.ts';
+import { type CompiledRelease, compileApart } from './compile-apart.ts';
 import { decodeRecord, encodeRecord, FIRST_GROUP, type GroupRecord, Platform } from './platform.ts';
-import { programOf, type Release, type Target } from './release.ts';
+import type { Release, Target } from './release.ts';
 
 /**
  * A new group joins the existing hosts while each uses less than this part of its heap limit. A move
@@ -42,7 +43,7 @@ export class LocalPlatform extends Platform {
   isServing = false;
   readonly #options: DeploymentOptions;
   /** The text of each group's release, and the code that is generated from it. */
-  readonly #generated = new Map<number, { text: string; sources: Promise<RoleSources> }>();
+  readonly #generated = new Map<number, { text: string; compiled: Promise<CompiledRelease> }>();
   readonly #hosts: HostPool;
   #portsUsed = 0;
   #isStopping = false;
@@ -64,7 +65,7 @@ export class LocalPlatform extends Platform {
   override async open(first: Target): Promise<void> {
     const stored = recordsIn(this.#options.folder).map(([id, { release }]) => ({ id, release }));
     const groups = stored.length > 0 ? stored : [{ id: FIRST_GROUP + 1, release: first.release }];
-    for (const { id, release } of groups) void this.#sourcesOf(id, release);
+    for (const { id, release } of groups) void this.#compile(id, release);
     await super.open(first);
   }
 
@@ -110,8 +111,8 @@ export class LocalPlatform extends Platform {
 
   async #launch(id: number, { release, identity, hosts }: GroupRecord): Promise<Supervisor> {
     const { portBase, onEvent, seed, folder } = this.#options;
-    const program = programOf(release, identity);
-    const sources = await this.#sourcesOf(id, release);
+    const { program: shared, sources } = await this.#compile(id, release);
+    const program = withParameters(shared, { [release.identityParameter]: identity });
     if (this.#isStopping) throw new Error('the deployment is stopping');
     const pool = hosts.pool === 'own' ? id : hosts.pool;
     const supervisor = new Supervisor(program, {
@@ -137,14 +138,14 @@ export class LocalPlatform extends Platform {
     throw new Error(`${groupName(id)} cannot start: ${problem.message}`);
   }
 
-  #sourcesOf(id: number, release: Release): Promise<RoleSources> {
+  #compile(id: number, release: Release): Promise<CompiledRelease> {
     const { text } = release;
-    const known = [...this.#generated.values()].find((each) => each.text === text)?.sources;
-    const sources = known ?? generateApart(programOf(release, 0), this.#options.limits.exec);
-    this.#generated.set(id, { text, sources });
+    const known = [...this.#generated.values()].find((each) => each.text === text)?.compiled;
+    const compiled = known ?? compileApart(release, this.#options.limits.exec);
+    this.#generated.set(id, { text, compiled });
     // The next attempt generates the code again.
-    sources.catch(() => this.#generated.delete(id));
-    return sources;
+    compiled.catch(() => this.#generated.delete(id));
+    return compiled;
   }
 
   #folderOf(id: number): string {

@@ -1,14 +1,10 @@
 /** A release: the compiled program of one group, with all that a controller must know about it. */
 
-import { at, defined, invariant } from '../../base/assert.ts';
-import { memoized } from '../../base/memoized.ts';
+import { at, defined } from '../../base/assert.ts';
 import type { ClausePlaces } from '../../engine/exec/fault.ts';
 import type { MovableRole, MovedTable } from '../../language/ir/buckets.ts';
-import { withParameters } from '../../language/ir/constant.ts';
 import type { Keys } from '../../language/ir/partition-key.ts';
-import type { Program } from '../../language/ir/program.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
-import { loadProgram } from '../../language/syntax/load.ts';
 import type { GroupHosts, GroupInterface } from '../client/catalog.ts';
 import type { Field } from '../client/service.ts';
 import type { Spread } from '../emit/deployment.ts';
@@ -94,18 +90,6 @@ export class Refusal extends Error {
 
 export function interfaceOf({ service, roles, facing }: GroupInterface): GroupInterface {
   return { service, roles, facing };
-}
-
-const loadRelease = memoized(({ text, source }: Release): Program => {
-  const loaded = loadProgram({ name: `${source.name}.ir`, text });
-  invariant(loaded.kind === 'ok', 'the text of a release loads');
-  return loaded.value.program;
-});
-
-/** Returns the program of a group. `identity` must differ between all groups that share a network. */
-export function programOf(release: Release, identity: number): Program {
-  const { parameters, identityParameter } = release;
-  return withParameters(loadRelease(release), { ...parameters, [identityParameter]: identity });
 }
 
 export function roleAt({ roles }: GroupInterface, bucket: number): MovableRole {

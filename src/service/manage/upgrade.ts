@@ -12,13 +12,13 @@ import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import { compilePartitionKey } from '../../engine/exec/topology.ts';
 import type { Fact } from '../../engine/exec/value.ts';
 import type { BucketRange, MovedTable } from '../../language/ir/buckets.ts';
-import type { ClassVersion } from '../../language/ir/method.ts';
+import { type ClassVersion, embeddedCodeIn } from '../../language/ir/method.ts';
 import type { Upgrade } from '../client/catalog.ts';
 import { declarationsOf } from '../client/service.ts';
 import { dataOf, factOf } from '../client/shape.ts';
 import type { Admin } from './admin.ts';
 import type { Row } from './group-operator.ts';
-import { fieldsOf, programOf, Refusal, type Release, roleAt } from './release.ts';
+import { fieldsOf, Refusal, type Release, roleAt } from './release.ts';
 import { factConversion } from './schema-change.ts';
 
 export interface ConversionOptions {
@@ -283,7 +283,7 @@ function changeOfUnstored(findFields: () => readonly string[]): string | null {
 /** Returns null unless the release was made from a class. */
 export const classOf: (release: Release) => ClassVersion | null = memoized((release: Release) => {
   if (release.service.requests.every(({ method }) => method === undefined)) return null;
-  const [code] = programOf(release, 0).functions.flatMap((each) => each.code ?? []);
+  const code = embeddedCodeIn(release.text);
   return (code && Object(evaluateEmbedded(code)).version) || null;
 });
 

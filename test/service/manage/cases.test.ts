@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { programOf } from '../../../src/service/manage/release.ts';
+import { programOf } from '../../../src/service/manage/release-program.ts';
 import { filesUnder, root } from '../../support/files.ts';
 import { checkedOf, readImport } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';

@@ -8,7 +8,7 @@ import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
 import { memberCount } from '../../../src/engine/exec/topology.ts';
 import type { Fact } from '../../../src/engine/exec/value.ts';
 import { roleNamed } from '../../../src/language/ir/schema.ts';
-import { programOf } from '../../../src/service/manage/release.ts';
+import { programOf } from '../../../src/service/manage/release-program.ts';
 import { compiled, counters } from './support/programs.ts';
 
 const [copying, released, dropped, receiving, adopted] = [1, 2, 3, 4, 5];

@@ -59,7 +59,7 @@ import {
 import { field, reportStream, textOf, verdictLines } from '../report/common.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { describePlan } from './emit-dfir.ts';
-import { type AutoscaleFlags, readAutoscaling } from './manage/autoscale.ts';
+import { type AutoscaleFlags, readAutoscaleFlags } from './manage/autoscale-flags.ts';
 import type { ControllerFile } from './manage/controller.ts';
 
 export type DeploymentFormat = 'kubernetes' | 'compose';
@@ -125,7 +125,7 @@ export async function emitDeployment(
   const functionsFile =
     flags.functions === undefined ? null : `functions${extname(flags.functions)}`;
   const first = whyEmittedFixed(format, flags) ?? (await targetOf(plan));
-  const autoscaling = await readAutoscaling(flags, first);
+  const autoscaling = await readAutoscaleFlags(flags, first);
   if (autoscaling.kind === 'err') return autoscaling;
   const { autoscale, machines, model } = flags;
   const modelFile = model !== undefined && exists(model) ? model : null;

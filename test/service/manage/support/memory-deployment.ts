@@ -23,7 +23,8 @@ import {
 } from '../../../../src/service/manage/change.ts';
 import { Controller } from '../../../../src/service/manage/controller.ts';
 import { type GroupRecord, Platform } from '../../../../src/service/manage/platform.ts';
-import { programOf, type Release, type Target } from '../../../../src/service/manage/release.ts';
+import type { Release, Target } from '../../../../src/service/manage/release.ts';
+import { programOf } from '../../../../src/service/manage/release-program.ts';
 import { defaultRuntimeLimits } from '../../../../src/service/runtime/limits.ts';
 import type { NodeRunner } from '../../../../src/service/runtime/node/runner.ts';
 import type { Address, Clock, Stream, StreamEvents } from '../../../../src/service/wire/stream.ts';

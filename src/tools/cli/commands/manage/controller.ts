@@ -18,7 +18,8 @@ import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { printError, reportFailure } from '../../failure.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
-import { type AutoscaleFlags, readAutoscaling } from './autoscale.ts';
+import { autoscalingWith } from './autoscale.ts';
+import { type AutoscaleFlags, readAutoscaleFlags } from './autoscale-flags.ts';
 
 /** The contents of `controller.json` in the image. */
 export interface ControllerFile {
@@ -40,8 +41,9 @@ export async function controllerCommand({ terminal }: Context): Promise<ExitStat
   const { settings, autoscale, first }: ControllerFile = JSON.parse(
     readFileSync('controller.json', 'utf8'),
   );
-  const autoscaling = await readAutoscaling(autoscale, first);
-  if (autoscaling.kind === 'err') return reportFailure(terminal, autoscaling.error, false);
+  const scaling = await readAutoscaleFlags(autoscale, first);
+  if (scaling.kind === 'err') return reportFailure(terminal, scaling.error, false);
+  const autoscaling = scaling.value && autoscalingWith(scaling.value);
   const authority = await Authority.open({
     folder: paths.authority,
     nowMs: Date.now(),
@@ -56,10 +58,10 @@ export async function controllerCommand({ terminal }: Context): Promise<ExitStat
   const log = newLogger('controller', systemClock);
   const report = (text: string): void => log.info({}, text);
   const running = new Controller(admin, platform, report).run(first);
-  if (autoscaling.value) void new Autoscaler(admin, { ...autoscaling.value, report }).run();
+  if (autoscaling) void new Autoscaler(admin, { ...autoscaling, report }).run();
   await watchShutdown().requested;
   admin.close();
-  autoscaling.value?.abort();
+  autoscaling?.abort();
   await running;
   return EXIT.yes;
 }

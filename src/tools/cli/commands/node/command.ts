@@ -11,7 +11,7 @@ import type { ClausePlaces } from '../../../../engine/exec/fault.ts';
 import { wireTopology } from '../../../../engine/exec/topology.ts';
 import { roleNamed } from '../../../../language/ir/schema.ts';
 import { decodeRecord } from '../../../../service/manage/platform.ts';
-import { programOf } from '../../../../service/manage/release.ts';
+import { programOf } from '../../../../service/manage/release-program.ts';
 import type { Logger } from '../../../../service/runtime/logger.ts';
 import { newLogger } from '../../../../service/runtime/logger.ts';
 import { metricsServer } from '../../../../service/runtime/metrics.ts';

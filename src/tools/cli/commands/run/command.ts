@@ -4,7 +4,6 @@
 
 import { existsSync } from 'node:fs';
 import { counted } from '../../../../base/counted.ts';
-import { ok } from '../../../../base/result.ts';
 import type { Program } from '../../../../language/ir/program.ts';
 import type { HistoryVerdict } from '../../../../service/measure/load-protocol.ts';
 import { shrinkHeap } from '../../../../service/runtime/shrink-heap.ts';
@@ -21,11 +20,11 @@ import { rejectedTexts } from '../../report/common.ts';
 import { describeSystemError } from '../../system-error.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import { autoscalingWith } from '../manage/autoscale.ts';
 import { type HttpSettings, startHttp } from './http.ts';
 import type { RunLoad } from './load.ts';
 import { ManagedRun } from './managed.ts';
 import { type RunFlags, type RunOptions, readRunFlags } from './options.ts';
-import type { Prepared } from './prepare.ts';
 import { prepareApart } from './prepare-apart.ts';
 import { RunView, repaint, runDocument, startedLines } from './view.ts';
 
@@ -45,8 +44,7 @@ export async function runCommand(
   const { deployment } = options.value;
   const { origin, places, folder, first, colocation, binary, http } = prepared;
   const { program } = origin;
-  const autoscaling = await autoscalingOf(flags, first);
-  if (autoscaling.kind === 'err') return reportFailure(terminal, autoscaling.error, flags.json);
+  const autoscaling = prepared.autoscale && autoscalingWith(prepared.autoscale);
   const isAlone = !existsSync(folder) && http === null;
   const events: DeploymentEvent[] = [];
   let supervisor: Running;
@@ -70,7 +68,7 @@ export async function runCommand(
             ...settings,
             origin: null,
             first,
-            autoscaling: autoscaling.value,
+            autoscaling,
           });
   } catch (thrown) {
     return failed(terminal, `${folder} can't be used: ${describeSystemError(thrown)}`, flags.json);
@@ -85,12 +83,6 @@ export async function runCommand(
     http,
     isAlone,
   });
-}
-
-/** Only the autoscaler keeps the compiler in this process. */
-async function autoscalingOf(flags: RunFlags, first: Prepared['first']) {
-  if (flags.autoscale === undefined) return ok(null);
-  return (await import('../manage/autoscale.ts')).readAutoscaling(flags, first);
 }
 
 interface Deployed {

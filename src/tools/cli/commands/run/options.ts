@@ -9,7 +9,7 @@ import { type Failure, inputError } from '../../failure.ts';
 import { type Engine, readEngine } from '../../options/engine.ts';
 import { type RuntimeFlags, readRuntimeFlags } from '../../options/runtime.ts';
 import { allParsed, optional, readInteger, readSeconds } from '../../options/values.ts';
-import type { AutoscaleFlags } from '../manage/autoscale.ts';
+import type { AutoscaleFlags } from '../manage/autoscale-flags.ts';
 
 export interface RunFlags extends RuntimeFlags, Omit<AutoscaleFlags, 'functions'> {
   readonly fixed?: boolean;

@@ -22,6 +22,7 @@ import { colocationOf, readDeployable } from '../../input/read-program.ts';
 import { timestamp } from '../../input/saved-runs.ts';
 import { targetOf } from '../../input/target.ts';
 import { commandMessages } from '../../messages.ts';
+import { type AutoscaleSettings, readAutoscaleFlags } from '../manage/autoscale-flags.ts';
 import { type HttpSettings, prepareHttp } from './http.ts';
 import { type RunFlags, readRunFlags } from './options.ts';
 
@@ -31,6 +32,7 @@ export interface Prepared {
   readonly folder: string;
   /** The first plan of a managed deployment, or the reason why the deployment is fixed. */
   readonly first: Target | string;
+  readonly autoscale: AutoscaleSettings | null;
   /** Counts for a fixed deployment. */
   readonly colocation: Colocation;
   /** The path of the compiled engine, or null for Node.js. */
@@ -82,11 +84,14 @@ export async function prepare(
       `note: \`optimize apply\` cannot change this deployment, because ${first}\n`,
     );
   }
+  const autoscale = await readAutoscaleFlags(flags, first);
+  if (autoscale.kind === 'err') return reportFailure(terminal, autoscale.error, flags.json);
   return {
     origin: { program, original: read.value.original, steps },
     places: clausePlaces(read.value.texts),
     folder,
     first,
+    autoscale: autoscale.value,
     colocation: colocationOf(read.value),
     binary: binary?.value ?? null,
     http: http?.value ?? null,
