@@ -41,7 +41,7 @@ export interface Program {
    * never crash, and they receive what is sent to any member of the group. It is not printed.
    */
   readonly groups?: readonly string[];
-  /** Present in a plan whose nodes share hosts: the names of each host's nodes. It is not printed. */
+  /** Present if nodes share hosts: the names of each host's nodes. It is not printed. */
   readonly hosts?: readonly (readonly string[])[];
   /** Present in the `written` program of a class, in ascending order. It is not printed. */
   readonly codePlaces?: readonly CodePlace[];

@@ -2,6 +2,7 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { groupBy } from '../../../src/base/collections.ts';
 import { servicePath } from '../../support/services.ts';
 import { soak } from '../../support/tiers.ts';
 import { expectOneScreen, freshFolder, run } from './support.ts';
@@ -22,6 +23,34 @@ test.each([
   expect(status, err).toBe(0);
   expect(new Set(out.match(/\b(counter|proposer|acceptor):\d/g)).size).toBe(count);
 });
+
+test(
+  '`sim` crashes the hosts that `run` starts, and a fixed deployment has no directory',
+  soak,
+  async () => {
+    const { out } = await run('run', counter, '--tolerate=1', '--for=1');
+    const rows = [...out.matchAll(/^(\S+:\d) +(\d+) /gm)];
+    const hosts = Array.from(groupBy(rows, ([, , pid]) => pid).values(), (nodes) =>
+      nodes.map(([, name]) => name).toSorted(),
+    );
+    expect(hosts).toEqual([
+      ['acceptor:0', 'counter:0', 'proposer:0'],
+      ['acceptor:1', 'counter:1', 'proposer:1'],
+      ['acceptor:2', 'counter:2'],
+    ]);
+    const simulated = await run(
+      'sim',
+      counter,
+      '--tolerate=1',
+      '--faults=crash',
+      '--events',
+      '--json',
+    );
+    const events: readonly { kind: string; node: string }[] = JSON.parse(simulated.out).events;
+    const crashed = events.filter(({ kind }) => kind === 'crash').map(({ node }) => node);
+    expect(hosts).toContainEqual(crashed.toSorted());
+  },
+);
 
 test('a replicated role is simulated, with the role as the model of its history', async () => {
   const { status, out } = await run('sim', counter, '--tolerate', '1', '--commands', '20');

@@ -21,7 +21,7 @@ import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { errorDocument, type Failure, inputError, loadFailure, reportFailure } from '../failure.ts';
 import { checkWritable, noteGuarantee, noteShipped } from '../input/files.ts';
 import { readAsRequested } from '../input/obtain-plan.ts';
-import { selectContract } from '../input/read-program.ts';
+import { selectContract, withHosts } from '../input/read-program.ts';
 import { planningWords } from '../options/planning.ts';
 import { replicationWords } from '../options/replication.ts';
 import { readScope, type ScopeFlags, withSends } from '../options/scope.ts';
@@ -240,7 +240,12 @@ async function readSubject(
     return contractSubject({ running: checked, original: checked }, contract);
   if (checked.contractOf !== undefined) return ok(logSubject(checked));
   const logs = logsOf(checked);
-  return ok({ name: file, original: checked.specification, plan: checked.program, logs });
+  return ok({
+    name: file,
+    original: checked.specification,
+    plan: withHosts(checked).program,
+    logs,
+  });
 }
 
 function withStates(scope: Scope, states: number): Scope {

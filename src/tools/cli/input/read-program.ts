@@ -1,12 +1,15 @@
 /** Reads a command's input as a program. A plan is read as its rewritten program. */
 
+import { at } from '../../../base/assert.ts';
+import { groupBy } from '../../../base/collections.ts';
 import { err, map, ok, type Result } from '../../../base/result.ts';
 import type { ExternalFunctions } from '../../../engine/exec/functions.ts';
+import { wireTopology } from '../../../engine/exec/topology.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { isReplicated } from '../../../language/ir/schema.ts';
 import type { SourceTypes } from '../../../language/ir/type.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
-import { contractOf } from '../../../language/syntax/load.ts';
+import { type Checked, contractOf } from '../../../language/syntax/load.ts';
 import { type Colocation, colocate } from '../../../service/runtime/supervisor/colocation.ts';
 import type { Lineage } from '../../../service/runtime/volume.ts';
 import { missingFunctions } from '../../api/external-functions.ts';
@@ -96,13 +99,21 @@ export async function loadInput(
   const loaded = await loadLawful(source, set, functions);
   if (loaded.kind === 'err') return err(loadFailure(loaded.error));
   showDiagnostics(terminal.err, loaded.value.warnings, source);
-  const texts = { running: loaded.value, original: loaded.value };
-  return ok({ ...loaded.value, texts, original: loaded.value.program, steps: [] });
+  const hosted = withHosts(loaded.value);
+  const texts = { running: hosted, original: hosted };
+  return ok({ ...hosted, texts, original: hosted.program, steps: [] });
 }
 
-/** Nodes share hosts as the plan says. Without a plan, those of a replicated program do. */
-export function colocationOf({ program, document, texts }: Omit<Loaded, 'steps'>): Colocation {
-  const isShared =
-    document === undefined ? isReplicated(texts.original.written) : program.hosts !== undefined;
-  return isShared ? colocate(program) : [];
+/** The nodes of a replicated program share hosts without a plan, in every command. */
+export function withHosts(checked: Checked): Checked {
+  const { program, written } = checked;
+  if (!isReplicated(written)) return checked;
+  const colocation = colocate(program);
+  const byHost = groupBy(wireTopology(program, {}).nodes, ({ index }) => at(colocation, index));
+  const hosts = [...byHost.values()].map((nodes) => nodes.map(({ name }) => name));
+  return { ...checked, program: { ...program, hosts } };
+}
+
+export function colocationOf({ program }: Pick<Loaded, 'program'>): Colocation {
+  return program.hosts === undefined ? [] : colocate(program);
 }
