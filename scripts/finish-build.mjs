@@ -16,6 +16,17 @@ import { buildPage } from './build-page.mjs';
 // own location, so those paths stay valid.
 const shared = 'src/shared/chunks';
 await rm('dist/src/shared', { recursive: true, force: true });
+// An `import` of a CommonJS file scans its text twice before it runs, and TypeScript has 9 MB.
+const requireTypeScript = {
+  name: 'require-typescript',
+  setup(bundler) {
+    const namespace = 'required';
+    const contents = `import { createRequire } from 'node:module';
+      export default createRequire(import.meta.url)('typescript');`;
+    bundler.onResolve({ filter: /^typescript$/ }, ({ path }) => ({ path, namespace }));
+    bundler.onLoad({ filter: /./, namespace }, () => ({ contents }));
+  },
+};
 const options = {
   entryPoints: [
     'src/index.ts',
@@ -44,7 +55,7 @@ const options = {
   target: 'node20',
   logLevel: 'warning',
 };
-await build(options);
+await build({ ...options, plugins: [requireTypeScript] });
 buildPage('dist');
 
 // Scripts outside the package start the command and import the client by these paths.

@@ -1,56 +1,63 @@
 /** Finds the columns into which the value of a request's column can flow. */
 
-import { repeatUntilStable } from '../../base/collections.ts';
+import { groupBy } from '../../base/collections.ts';
+import { reachable } from '../../base/graph.ts';
+import { memoized } from '../../base/memoized.ts';
 import { atomOf, type Clause } from '../../language/ir/clause.ts';
 import { type Expression, variablesOf } from '../../language/ir/expression.ts';
 import type { Program } from '../../language/ir/program.ts';
+import { channelNamed } from '../../language/ir/schema.ts';
+
+interface Flow {
+  readonly from: string;
+  readonly to: string;
+}
 
 /**
  * Follows some columns through the clauses. A column is `channel 2` or
  * `role.relation 2`, because each role has its own relations.
  */
 export function columnsReachedBy(program: Program, start: readonly string[]): ReadonlySet<string> {
-  const channels = new Set(program.channels.map(({ name }) => name));
-  const reached = new Set(start);
-  repeatUntilStable(reached, () => {
-    for (const role of program.roles) {
-      const column = (relation: string, at: number): string =>
-        channels.has(relation) ? `${relation} ${at}` : `${role.name}.${relation} ${at}`;
-      const isReached = (relation: string, at: number) => reached.has(column(relation, at));
-      for (const clause of role.clauses) {
-        for (const at of derivedColumns(clause, isReached)) {
-          reached.add(column(clause.head.relation, at));
-        }
-      }
-    }
-  });
-  return reached;
+  const flows = flowsBySource(program);
+  return reachable(start, (column) => flows.get(column)?.map(({ to }) => to) ?? []);
 }
 
-/** Returns the columns of the head whose values depend on a reached column of the body. */
-function derivedColumns(
-  { head, body }: Clause,
-  isReached: (relation: string, column: number) => boolean,
-): readonly number[] {
-  const variables = new Set<string>();
-  for (const literal of body) {
-    const atom = literal.kind === 'negated' ? null : atomOf(literal);
-    const reachedArgs = atom?.args.filter((_, at) => isReached(atom.relation, at)) ?? [];
-    for (const name of reachedArgs.flatMap(variablesOf)) variables.add(name);
-  }
-  const depends = (value: Expression): boolean =>
-    variablesOf(value).some((name) => variables.has(name));
-  repeatUntilStable(variables, () => {
-    for (const literal of body) {
-      if (literal.kind === 'bind' && depends(literal.value)) variables.add(literal.variable);
-    }
+const flowsBySource = memoized((program: Program) => {
+  const flows = program.roles.flatMap((role) => {
+    const column = (relation: string, at: number): string =>
+      channelNamed(program, relation) ? `${relation} ${at}` : `${role.name}.${relation} ${at}`;
+    return role.clauses.flatMap((clause) => flowsIn(clause, column));
   });
-  // The expressions whose values reach each column. `min<a, b>` fills one column per expression.
-  const columns = head.args.flatMap((arg): (readonly Expression[])[] => {
+  return groupBy(flows, ({ from }) => from);
+});
+
+/** Pairs each column of the head with the columns of the body on which its value depends. */
+function flowsIn(
+  { head, body }: Clause,
+  column: (relation: string, at: number) => string,
+): readonly Flow[] {
+  const read = body
+    .flatMap((literal) => (literal.kind === 'negated' ? [] : (atomOf(literal) ?? [])))
+    .flatMap(({ relation, args }) =>
+      args.map((arg, at) => ({ from: column(relation, at), variables: variablesOf(arg) })),
+    );
+  const inputsOf = (variable: string): readonly string[] =>
+    body.flatMap((literal) =>
+      literal.kind === 'bind' && literal.variable === variable ? variablesOf(literal.value) : [],
+    );
+  return valuesOf(head).flatMap((values, at) => {
+    const used = reachable(values.flatMap(variablesOf), inputsOf);
+    const sources = read.filter(({ variables }) => variables.some((name) => used.has(name)));
+    return sources.map(({ from }) => ({ from, to: column(head.relation, at) }));
+  });
+}
+
+/** Returns the expressions whose values reach each column. `min<a, b>` fills one column per expression. */
+function valuesOf({ args }: Clause['head']): readonly (readonly Expression[])[] {
+  return args.flatMap((arg): (readonly Expression[])[] => {
     if (arg.kind === 'plain') return [[arg.value]];
     if (arg.kind === 'index' || arg.aggregate === 'count') return [[]];
     const isExtremum = arg.aggregate === 'min' || arg.aggregate === 'max';
     return isExtremum ? arg.of.map((each) => [each]) : [arg.of];
   });
-  return columns.flatMap((values, at) => (values.some(depends) ? [at] : []));
 }

@@ -6,6 +6,9 @@
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
+/** A process that runs for a second or two ends before V8's optimizing compiler has paid off. */
+export const shortRunFlags: string[] = [...process.execArgv, '--no-opt', '--sparkplug'];
+
 type Reply<T> = { readonly value: T } | { readonly thrown: unknown };
 
 /**
@@ -22,7 +25,7 @@ export function apart<Args extends unknown[], T>(
   if (process.argv[2] === flag) process.on('message', (args: Args) => serve(job(...args)));
   return (...args) =>
     new Promise((resolve, reject) => {
-      fork(fileURLToPath(url), [flag], { serialization: 'advanced' })
+      fork(fileURLToPath(url), [flag], { serialization: 'advanced', execArgv: shortRunFlags })
         .on('message', (reply: Reply<T>) =>
           'value' in reply ? resolve(reply.value) : reject(reply.thrown),
         )

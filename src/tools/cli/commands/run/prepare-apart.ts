@@ -5,9 +5,11 @@
 
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { shortRunFlags } from '../../../../service/runtime/supervisor/apart.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { printError } from '../../failure.ts';
+import { planningWords } from '../../options/planning.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
 import { type Stream, styleOf } from '../../terminal/terminal.ts';
 import type { RunFlags } from './options.ts';
@@ -35,7 +37,11 @@ export async function prepareApart(
   file: string,
   flags: RunFlags,
 ): Promise<Prepared | ExitStatus> {
-  const child = fork(fileURLToPath(import.meta.url), [PREPARE_FLAG], { serialization: 'advanced' });
+  const mayOptimize = planningWords(context.planning).length > 0;
+  const child = fork(fileURLToPath(import.meta.url), [PREPARE_FLAG], {
+    serialization: 'advanced',
+    execArgv: mayOptimize ? process.execArgv : shortRunFlags,
+  });
   const stop = watchShutdown();
   void stop.requested.then(() => child.kill('SIGKILL'));
   const replies: Reply[] = [];
