@@ -75,7 +75,12 @@ const image = 'dist/image';
 await rm(image, { recursive: true, force: true });
 await build({
   ...options,
-  entryPoints: ['src/tools/cli/main.ts', 'src/service/measure/load-process.ts'],
+  entryPoints: [
+    'src/tools/cli/main.ts',
+    'src/tools/cli/commands/run/prepare-apart.ts',
+    'src/service/measure/load-process.ts',
+    'src/service/runtime/host-process.ts',
+  ],
   outdir: image,
   packages: 'bundle',
   external: [

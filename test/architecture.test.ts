@@ -45,6 +45,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/service/measure/load-process.ts',
     'src/service/manage/kubernetes-platform.ts',
     'src/service/manage/local-platform.ts',
+    'src/service/manage/record-files.ts',
     'src/service/migrate/source.ts',
     'src/service/migrate/target.ts',
     'src/service/runtime/supervisor/child.ts',
@@ -71,7 +72,6 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/proof/smt/z3-',
     'src/service/runtime/host-process.ts',
     'src/service/runtime/node-thread.ts',
-    'src/service/runtime/runaway-calls.ts',
     'src/tools/cli/',
   ],
 };
@@ -374,7 +374,7 @@ test('a host loads only what runs generated code', () => {
   expect(loadedWith('src/engine/exec/compile.ts').some(generatesCode)).toBe(true);
 });
 
-test('a supervisor loads no parser, front end, optimizer, solver or code generator', () => {
+test('a supervisor or a container loads no parser, front end, optimizer, solver or code generator', () => {
   const folders = [
     'src/language/syntax/',
     'src/language/replication/',
@@ -387,6 +387,8 @@ test('a supervisor loads no parser, front end, optimizer, solver or code generat
   const compilerIn = (entry: string): readonly string[] =>
     loadedWith(entry).filter((path) => generatesCode(path) || isUnder(path, folders));
   expect(compilerIn('src/tools/cli/commands/run/command.ts')).toEqual([]);
+  expect(compilerIn('src/tools/cli/commands/node/command.ts')).toEqual([]);
+  expect(compilerIn('src/tools/cli/commands/node/host.ts')).toEqual([]);
   expect(compilerIn('src/tools/cli/commands/run/prepare.ts')).not.toEqual([]);
 });
 

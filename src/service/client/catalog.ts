@@ -72,6 +72,8 @@ export type Room = Readonly<Record<'memory' | 'disk', number>>;
 export interface GroupRoom extends Room {
   /** True if new groups with co-located nodes would share their hosts, and so their memory. */
   readonly sharesHosts?: boolean;
+  /** The number of hosts that are up, if the platform cannot create any. */
+  readonly hostsMax?: number | undefined;
 }
 
 export interface Catalog {

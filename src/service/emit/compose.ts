@@ -1,7 +1,12 @@
 /** Prints a deployment for Docker Compose. */
 
+import { at } from '../../base/assert.ts';
+import type { HostContact } from '../wire/host-control.ts';
 import {
+  adminScript,
+  type Container,
   containersOf,
+  controllerArguments,
   credentialsOf,
   type Deployment,
   type Files,
@@ -10,6 +15,7 @@ import {
   machineLabel,
   nodeArguments,
   nodeEntryPoint,
+  nodeFolder,
   paths,
   peersFile,
   ports,
@@ -19,37 +25,14 @@ import {
 
 /** `user` is the `UID:GID` that owns the credentials, which nobody else can read. */
 export function composeFiles(deployment: Deployment, user: string): Files {
-  const { name, image, gateway, gatewayIdentities } = deployment;
+  const { name, gateway, gatewayIdentities } = deployment;
   const containers = containersOf(deployment);
-  const service = (command: readonly string[], port: number) => ({
-    image,
-    command,
-    user: `\${COMPART_USER:-${user}}`,
-    read_only: true,
-    cap_drop: ['ALL'],
-    security_opt: ['no-new-privileges:true'],
-    restart: 'unless-stopped',
-    healthcheck: { test: readinessCheck(port), interval: '10s', start_period: '5m' },
-  });
-  const nodes = containers.map((each) => [
-    each.name,
-    {
-      ...service(nodeArguments(deployment, each.host.name), ports.metrics),
-      entrypoint: nodeEntryPoint(deployment),
-      ...pinned(deployment, each.group),
-      networks: ['nodes'],
-      volumes: [
-        { type: 'volume', source: each.name, target: paths.volume },
-        readOnly(credentialsOf.node(each.host.name), paths.credentials),
-      ],
-    },
-  ]);
+  const nodes = containers.map((each) => [each.name, nodeService(deployment, user, each)]);
   const gateways = gatewayIdentities.map((identity, index) => [
     `${gateway}-${index}`,
     {
-      ...service(gatewayArguments(deployment), ports.gateway),
-      networks: ['nodes', 'default'],
-      ports: [`127.0.0.1:${ports.gateway + index}:${ports.gateway}`],
+      ...service(deployment, user, gatewayArguments(deployment), readinessCheck(ports.gateway)),
+      ...published(index),
       volumes: [
         readOnly(credentialsOf.client(identity), paths.credentials),
         readOnly(credentialsOf.token, paths.token),
@@ -72,6 +55,100 @@ attach() { :; }
 inside() { compose run --rm -T --entrypoint "$2" "$1" "\${@:3}"; }`,
     ),
   };
+}
+
+/** A managed deployment has a controller, and as many hosts as its first plan. Each serves HTTP. */
+export function managedComposeFiles(fixed: Deployment, user: string): Files {
+  const deployment = { ...fixed, partOf: fixed.name };
+  const hosts = managedHosts(deployment).map((each, index) => [
+    each.name,
+    { ...nodeService(deployment, user, each), ...published(index) },
+  ]);
+  const name = `${deployment.name}-controller`;
+  // Commands in this container need the peers file.
+  const check = ['CMD', 'ls', `${nodeFolder}/peers.json`];
+  const controller = {
+    ...service(deployment, user, controllerArguments(nodeFolder), check),
+    networks: ['nodes'],
+    volumes: [
+      { type: 'volume', source: name, target: paths.volume },
+      readOnly('credentials/ca.crt', `${paths.authority}/ca.crt`),
+      readOnly('credentials/ca.key', `${paths.authority}/ca.key`),
+      readOnly(credentialsOf.client('admin'), paths.credentials),
+      readOnly(credentialsOf.token, paths.token),
+    ],
+  };
+  const services = Object.fromEntries([[name, controller], ...hosts]);
+  return {
+    'compose.yaml': printYaml({
+      name: deployment.name,
+      services,
+      networks: { nodes: { internal: true } },
+      volumes: Object.fromEntries(Object.keys(services).map((each) => [each, {}])),
+    }),
+    'admin.sh': adminScript(
+      `docker compose --project-directory "$(dirname "$0")" exec -T ${name}`,
+      nodeFolder,
+    ),
+  };
+}
+
+/** Each host proves itself to the controller with the credentials that it would have if it were fixed. */
+export function composeContacts(deployment: Deployment): readonly HostContact[] {
+  return managedHosts(deployment).map(({ name, host }) => ({
+    host: name,
+    port: ports.control,
+    identity: at(host.nodes, 0),
+  }));
+}
+
+/** Their names do not depend on the plan, so that a larger plan keeps their volumes. */
+function managedHosts(deployment: Deployment): readonly Container[] {
+  const nameOf = (index: number): string => `${deployment.name}-host-${index}`;
+  return containersOf(deployment).map((each, index) => ({ ...each, name: nameOf(index) }));
+}
+
+function service(
+  { image }: Deployment,
+  user: string,
+  command: readonly string[],
+  check: readonly string[],
+): object {
+  return {
+    image,
+    command,
+    user: `\${COMPART_USER:-${user}}`,
+    environment: { NODE_OPTIONS: `\${COMPART_NODE_OPTIONS:-}` },
+    read_only: true,
+    cap_drop: ['ALL'],
+    security_opt: ['no-new-privileges:true'],
+    restart: 'unless-stopped',
+    healthcheck: { test: check, interval: '10s', start_period: '5m' },
+  };
+}
+
+function nodeService(
+  deployment: Deployment,
+  user: string,
+  { name, host, group }: Container,
+): object {
+  const command = nodeArguments(deployment, host.name);
+  return {
+    ...service(deployment, user, command, readinessCheck(ports.metrics)),
+    entrypoint: nodeEntryPoint(deployment),
+    ...pinned(deployment, group),
+    networks: ['nodes'],
+    volumes: [
+      { type: 'volume', source: name, target: paths.volume },
+      readOnly(credentialsOf.node(host.name), paths.credentials),
+    ],
+  };
+}
+
+/** The gateways have consecutive ports on the loopback address of the machine. */
+function published(index: number): object {
+  const port = `127.0.0.1:${ports.gateway + index}:${ports.gateway}`;
+  return { networks: ['nodes', 'default'], ports: [port] };
 }
 
 /** Compose runs everything on one host, so a label only records the machine. */

@@ -19,28 +19,33 @@ import { admittedRoles } from '../../language/ir/schema.ts';
 import type { PlacedMachine } from '../../language/plan/document.ts';
 import { fileNameOf } from '../wire/identity.ts';
 import { folderOfNode, type NamedHost } from '../wire/named-hosts.ts';
-import { type Peers, printPeers } from '../wire/peers.ts';
+import { printPeers } from '../wire/peers.ts';
 
 /** The texts of files, by path from the output folder. */
 export type Files = Readonly<Record<string, string>>;
 
-/** The nodes of a host have consecutive ports, from `node` to at most `lastNode`. */
-export const ports = { node: 7000, lastNode: 7999, metrics: 9000, gateway: 8080 } as const;
+/** The nodes of a host have consecutive ports, from `node` to at most `lastNode`. A controller reaches it at `control`. */
+export const ports = {
+  control: 6999,
+  node: 7000,
+  lastNode: 7999,
+  metrics: 9000,
+  gateway: 8080,
+} as const;
 
 /** Paths inside a container. */
 export const paths = {
   volume: '/data',
   credentials: '/credentials',
   token: '/token',
-  /** In a managed deployment: the files of the group, and those of all groups. */
-  group: '/group',
+  /** The folder of a controller on Kubernetes, and the authority of any controller. */
   shared: '/shared',
   authority: '/authority',
   account: '/var/run/secrets/kubernetes.io/serviceaccount',
 } as const;
 
 /** A node makes its folder private, which it may not do to the root of a volume. */
-const nodeFolder = `${paths.volume}/node`;
+export const nodeFolder: string = `${paths.volume}/node`;
 
 /** The user and group of the image. */
 export const USER_ID = 1000;
@@ -62,6 +67,8 @@ export interface Group {
   /** The names of the groups that these nodes connect to. */
   readonly linked: readonly string[];
   readonly isClientFacing: boolean;
+  /** True for the common hosts of a managed deployment. */
+  readonly servesHttp?: boolean;
   /** The number of its machine, if the plan has a placement. */
   readonly machine?: number;
 }
@@ -87,11 +94,14 @@ export interface Deployment {
   readonly isCompiled: boolean;
   /** See `RunnerOptions.waitsForPeers`. */
   readonly waitsForPeers?: boolean;
-  /** The name of the managed deployment, if this is one of its groups or has its gateways. */
+  /** The name of the managed deployment, if these are some of its hosts. */
   readonly partOf?: string;
   /** Takes the place of `placement` in a group of a managed deployment. */
   readonly spread?: Spread | undefined;
 }
+
+/** A deployment without its program. The common hosts of a managed one have none. */
+export type Containers = Omit<Deployment, 'topology'>;
 
 /** What the containers depend on in a plan document. */
 interface Predicted {
@@ -226,59 +236,68 @@ export const credentialsOf = {
 /** The folder of the Cargo project in the output, and the name of its binary. */
 export const enginePaths = { project: 'engine', binary: 'compart-node' } as const;
 
-function connectionArguments(port: number, peers = 'peers.json'): readonly string[] {
-  return [`--peers=${peers}`, `--credentials=${paths.credentials}`, `--listen=0.0.0.0:${port}`];
+function connectionArguments(port: number): readonly string[] {
+  return [`--credentials=${paths.credentials}`, `--listen=0.0.0.0:${port}`];
 }
 
-function argumentsOf(
-  command: 'node' | 'gateway',
-  { functions, partOf }: Deployment,
-  port: number,
-): readonly string[] {
-  const managed = {
-    node: [
-      `${paths.group}/program.group`,
-      ...connectionArguments(port, `${paths.group}/peers.json`),
-      `--revoked=${paths.shared}/revoked`,
-    ],
-    gateway: ['plan.json', ...connectionArguments(port, `${paths.shared}/peers.json`)],
-  };
-  return [
-    command,
-    ...(partOf === undefined ? ['plan.json', ...connectionArguments(port)] : managed[command]),
-    ...(functions === null ? [] : [`--functions=${functions}`]),
-  ];
+function functionArguments({ functions }: Pick<Deployment, 'functions'>): readonly string[] {
+  return functions === null ? [] : [`--functions=${functions}`];
 }
 
 /** Returns what replaces the image's entry point for a node, or undefined if nothing does. */
-export function nodeEntryPoint({ isCompiled }: Deployment): string[] | undefined {
+export function nodeEntryPoint({ isCompiled }: Containers): string[] | undefined {
   return isCompiled ? [`/app/${enginePaths.binary}`] : undefined;
 }
 
-/** The arguments of the image for a node, or for a host with several. */
-export function nodeArguments(deployment: Deployment, node: string): string[] {
-  return [
-    ...(deployment.isCompiled
-      ? connectionArguments(ports.node)
-      : argumentsOf('node', deployment, ports.node)),
+/** The arguments of the image for a node, or for a host with several. A controller chooses them itself. */
+export function nodeArguments(deployment: Containers, node: string): string[] {
+  const common = [
     `--metrics=0.0.0.0:${ports.metrics}`,
     ...(deployment.waitsForPeers ? ['--wait-for-peers'] : []),
     `--folder=${nodeFolder}`,
+  ];
+  const functions = functionArguments(deployment);
+  if (deployment.partOf !== undefined)
+    return ['host', ...connectionArguments(ports.control), ...functions, ...common];
+  return [
+    ...(deployment.isCompiled ? [] : ['node', 'plan.json', ...functions]),
+    '--peers=peers.json',
+    ...connectionArguments(ports.node),
+    ...common,
     `--name=${node}`,
   ];
 }
 
-/** The arguments of the image for a gateway. */
-export function gatewayArguments(deployment: Deployment): string[] {
-  return [...argumentsOf('gateway', deployment, ports.gateway), `--token-file=${paths.token}`];
+/** The arguments of the image for a gateway of a fixed deployment. */
+export function gatewayArguments(deployment: Containers): string[] {
+  return [
+    ...['gateway', 'plan.json', '--peers=peers.json'],
+    ...connectionArguments(ports.gateway),
+    ...functionArguments(deployment),
+    `--token-file=${paths.token}`,
+  ];
+}
+
+export function controllerArguments(folder: string): string[] {
+  return [
+    'controller',
+    `--folder=${folder}`,
+    `--credentials=${paths.authority}`,
+    `--token-file=${paths.token}`,
+  ];
+}
+
+/** Prints the script that runs a command beside the controller. `exec` is the start of that line. */
+export function adminScript(exec: string, folder: string): string {
+  return `#!/bin/sh
+# Runs status, apply, backup, restore or revoke beside the controller. Pass a file as - on stdin.
+exec ${exec} node /app/compart/src/tools/cli/main.js "$@" \\
+  --peers ${folder}/peers.json --credentials ${paths.credentials}
+`;
 }
 
 /** Prints the peers file, given the host name of each container. */
 export function peersFile(deployment: Deployment, hostOf: (each: Container) => string): string {
-  return printPeers(peersOf(deployment, hostOf));
-}
-
-export function peersOf(deployment: Deployment, hostOf: (each: Container) => string): Peers {
   const entries = containersOf(deployment).flatMap((each) => {
     const on = (port: number) => ({ kind: 'tcp', host: hostOf(each), port }) as const;
     return each.host.nodes.map(
@@ -286,7 +305,7 @@ export function peersOf(deployment: Deployment, hostOf: (each: Container) => str
         [node, { address: on(ports.node + place), metrics: on(ports.metrics) }] as const,
     );
   });
-  return new Map(entries);
+  return printPeers(new Map(entries));
 }
 
 /**

@@ -19,6 +19,9 @@ import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1.d.ts';
 import { at, defined } from '../../base/assert.ts';
 import { credentialFiles } from '../wire/identity.ts';
 import {
+  adminScript,
+  type Containers,
+  controllerArguments,
   credentialsOf,
   type Deployment,
   type Files,
@@ -45,14 +48,14 @@ export interface KubernetesOptions {
   readonly storage: string;
 }
 
-type Settings = Deployment & KubernetesOptions;
+type Settings = Containers & KubernetesOptions;
 
 /** A StatefulSet's name, and the name of its base role or of the gateways. */
 type Names = Pick<Group, 'name' | 'base' | 'machine'>;
 
-/** What the controller needs to describe a group. `capacity` is in commands per second. */
+/** What the controller needs to describe its hosts. `capacity` is in commands per second. */
 export type ManagedSettings = KubernetesOptions &
-  Pick<Deployment, 'name' | 'image' | 'functions' | 'waitsForPeers'> & {
+  Pick<Deployment, 'name' | 'image' | 'functions' | 'waitsForPeers' | 'spread'> & {
     readonly capacity: number;
   };
 
@@ -84,6 +87,10 @@ export const labels = {
 } as const;
 
 const nodePorts = { port: ports.node, endPort: ports.lastNode };
+
+const httpPort = { name: 'http', containerPort: ports.gateway };
+/** The Service needs a moment to stop sending new connections to a pod. */
+const httpLifecycle = { preStop: { sleep: { seconds: 2 } } };
 
 const ZONE = 'topology.kubernetes.io/zone';
 const HOST = 'kubernetes.io/hostname';
@@ -124,20 +131,30 @@ inside() { kube exec --stdin "$1" -- "\${@:2}"; }`,
   };
 }
 
-/** A managed deployment starts with its controller and its gateways. The controller adds the groups. */
+/** A managed deployment starts with its controller, which adds the hosts. */
 export function managedFiles(deployment: Deployment, options: KubernetesOptions): Files {
-  const settings = { ...deployment, ...options, groups: [], partOf: deployment.name };
-  const { gateway } = settings;
+  const settings = {
+    ...deployment,
+    ...options,
+    groups: [],
+    gateway: null,
+    partOf: deployment.name,
+  };
   const name = `${settings.name}-controller`;
+  const hosts = commonHostsName(settings.name);
   const manifests: Files = {
     'manifests/controller.yaml': printController(settings, name),
-    ...(gateway !== null && {
-      'manifests/gateway.yaml': printGateway(settings, gateway),
-      'manifests/network-policies.yaml': printYaml(gatewayPolicy(settings, gateway)),
+    'manifests/gateway.yaml': printYaml(gatewayService(settings, hosts)),
+    'manifests/network-policies.yaml': printYaml({
+      ...gatewayPolicy(settings, hosts),
+      metadata: metadata(settings, `${settings.name}-gateway`),
     }),
   };
   const secrets = [
-    { name: `${name}-authority`, files: ['credentials/ca.crt', 'credentials/ca.key'] },
+    {
+      name: `${name}-authority`,
+      files: ['credentials/ca.crt', 'credentials/ca.key', credentialsOf.token],
+    },
     {
       name,
       files: Object.values(credentialFiles).map(
@@ -149,20 +166,37 @@ export function managedFiles(deployment: Deployment, options: KubernetesOptions)
   return {
     ...manifests,
     'kustomization.yaml': printYaml(kustomization(settings, Object.keys(manifests), secrets)),
-    'admin.sh': `#!/bin/sh
-# Runs status, apply, backup, restore or revoke in the controller's pod. Pass a file as - on stdin.
-exec kubectl ${namespace}exec --stdin ${name}-0 -- node /app/compart/src/tools/cli/main.js "$@" \\
-  --peers ${paths.shared}/peers.json --credentials ${paths.credentials}
-`,
+    'admin.sh': adminScript(`kubectl ${namespace}exec --stdin ${name}-0 --`, paths.shared),
   };
 }
 
-/** Returns the objects of one group of a managed deployment, except its Secrets and its ConfigMap. */
+export function commonHostsName(deployment: string): string {
+  return `${deployment}-host`;
+}
+
+/** Describes the hosts that all groups of a managed deployment may share. */
+export function commonHosts(settings: ManagedSettings, count: number): Settings {
+  const name = commonHostsName(settings.name);
+  const names = Array.from({ length: count }, (_, number) => `host-${number}`);
+  const group: Group = {
+    name,
+    base: name,
+    hosts: names.map((host) => ({ name: host, nodes: [host] })),
+    secondsPerCommand: 1 / settings.capacity + gatewaySecondsPerCommand / count,
+    linked: [name],
+    isClientFacing: true,
+    servesHttp: true,
+  };
+  const unused = { placement: [], gateway: null, gatewayIdentities: [], isCompiled: false };
+  return { ...settings, ...unused, groups: [group], partOf: settings.name };
+}
+
+/** Returns the objects of some hosts of a managed deployment, except their Secrets. */
 export function groupObjects(settings: Settings): readonly KubernetesObject[] {
   return [...settings.groups.map((group) => nodePolicy(settings, group)), ...nodeObjects(settings)];
 }
 
-/** The ConfigMap with the peers file and the revoked certificates of a managed deployment. */
+/** The ConfigMap with the peers file of a managed deployment, for clients in other pods. */
 export function sharedMapName(deployment: string): string {
   return `${deployment}-shared`;
 }
@@ -190,7 +224,7 @@ function printController(settings: Settings, name: string): string {
   };
   const set = statefulSet(settings, { name, base: name }, 1, pod, {
     name: 'controller',
-    args: ['controller'],
+    args: controllerArguments(paths.shared),
     // Commands in this pod need the peers file.
     startupProbe: {
       exec: { command: ['ls', `${paths.shared}/peers.json`] },
@@ -199,7 +233,10 @@ function printController(settings: Settings, name: string): string {
       failureThreshold: 300,
     },
     env: [{ name: 'NODE_EXTRA_CA_CERTS', value: `${paths.account}/ca.crt` }],
-    volumeMounts: volumes.map((each) => ({ name: each.name, mountPath: paths[each.name] })),
+    volumeMounts: [
+      ...volumes.map((each) => ({ name: each.name, mountPath: paths[each.name] })),
+      { name: 'authority', mountPath: paths.token, subPath: 'token', readOnly: true },
+    ],
     ...requests(0, 0),
   });
   const verbs = ['get', 'list', 'create', 'patch', 'deletecollection'];
@@ -327,7 +364,7 @@ function statefulSet(
   const matchLabels = { ...ofBase(settings, base), [labels.group]: name };
   const onMachine = machine === undefined ? null : { [machineLabel(settings)]: `${machine}` };
   const { partOf } = settings;
-  // The gateways and the controller are clients of all groups.
+  // The common hosts and the controller are clients of all groups.
   const membership = partOf && {
     [partOf === settings.name ? labels.client : labels.partOf]: partOf,
   };
@@ -451,20 +488,11 @@ function requests(secondsPerCommand: number, rate: number): Pick<Container, 'res
 }
 
 /** The parts of a pod that runs `optimize`, and that sees only its own files of the secret. */
-function serving(
-  { name, partOf }: Settings,
-  secretName: string,
-  port: string,
-  readyPath = '/readyz',
-) {
-  const maps: { name: 'shared' | 'group'; configMap: { name: string } }[] = [];
-  if (partOf !== undefined)
-    maps.push({ name: 'shared', configMap: { name: sharedMapName(partOf) } });
-  if (partOf !== undefined && partOf !== name) maps.push({ name: 'group', configMap: { name } });
+function serving(secretName: string, port: string, readyPath = '/readyz') {
   const get = (path: string) => ({ httpGet: { path, port }, timeoutSeconds: 3 });
   const pod = {
     terminationGracePeriodSeconds: 15,
-    volumes: [{ name: 'credentials', secret: { secretName, defaultMode: 0o440 } }, ...maps],
+    volumes: [{ name: 'credentials', secret: { secretName, defaultMode: 0o440 } }],
   } satisfies Partial<PodSpec>;
   const container = {
     env: [
@@ -473,15 +501,12 @@ function serving(
         valueFrom: { fieldRef: { fieldPath: `metadata.labels['${labels.member}']` } },
       },
     ],
-    volumeMounts: [
-      ...Object.values(credentialFiles).map((file) => ({
-        name: 'credentials',
-        mountPath: `${paths.credentials}/${file}`,
-        subPathExpr: `$(MEMBER).${file}`,
-        readOnly: true,
-      })),
-      ...maps.map((each) => ({ name: each.name, mountPath: paths[each.name] })),
-    ],
+    volumeMounts: Object.values(credentialFiles).map((file) => ({
+      name: 'credentials',
+      mountPath: `${paths.credentials}/${file}`,
+      subPathExpr: `$(MEMBER).${file}`,
+      readOnly: true,
+    })),
     // Recovery from a long log may take minutes.
     startupProbe: { ...get('/healthz'), periodSeconds: 1, failureThreshold: 600 },
     livenessProbe: { ...get('/healthz'), periodSeconds: 10, failureThreshold: 6 },
@@ -511,7 +536,7 @@ function withVolumes(
 }
 
 function nodeSet(settings: Settings, group: Group): StatefulSet {
-  const { pod, container } = serving(settings, group.name, 'metrics');
+  const { pod, container } = serving(group.name, 'metrics');
   const command = nodeEntryPoint(settings);
   const set = withVolumes(settings, group, pod, {
     name: 'node',
@@ -520,8 +545,10 @@ function nodeSet(settings: Settings, group: Group): StatefulSet {
     ports: [
       { name: 'node', containerPort: ports.node },
       { name: 'metrics', containerPort: ports.metrics },
+      ...(group.servesHttp ? [httpPort] : []),
     ],
     ...container,
+    ...(group.servesHttp && { lifecycle: httpLifecycle }),
   });
   if (group.machine === undefined) return set;
   // Each pod is a StatefulSet, so a rolling update would restart all members at once.
@@ -539,25 +566,28 @@ function maintenanceSet(settings: Settings, group: Group): StatefulSet {
 function printGateway(settings: Settings, name: string): string {
   const replicas = settings.gatewayIdentities.length;
   // An unready pod gets no call, and only a call can show that an absent node is not needed.
-  const { pod, container } = serving(settings, name, 'http', '/readyz?exclude=nodes');
+  const { pod, container } = serving(name, 'http', '/readyz?exclude=nodes');
   const token = { name: 'credentials', mountPath: paths.token, subPath: 'token', readOnly: true };
   const set = statefulSet(settings, { name, base: name }, replicas, pod, {
     name: 'gateway',
     args: gatewayArguments(settings),
-    ports: [{ name: 'http', containerPort: ports.gateway }],
+    ports: [httpPort],
     ...container,
     ...requests(gatewaySecondsPerCommand, settings.rate / replicas),
     volumeMounts: [...container.volumeMounts, token],
-    // The Service needs a moment to stop sending new connections to a pod.
-    lifecycle: { preStop: { sleep: { seconds: 2 } } },
+    lifecycle: httpLifecycle,
   });
-  const service: Service = {
+  return printYaml(gatewayService(settings, name), budget(settings, name), set);
+}
+
+/** `base` names the pods that serve HTTP. */
+function gatewayService(settings: Settings, base: string): Service {
+  return {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: metadata(settings, name),
-    spec: { selector: ofBase(settings, name), ports: [{ name: 'http', port: ports.gateway }] },
+    metadata: metadata(settings, `${settings.name}-gateway`),
+    spec: { selector: ofBase(settings, base), ports: [{ name: 'http', port: ports.gateway }] },
   };
-  return printYaml(service, budget(settings, name), set);
 }
 
 /** Allows a group the `ingress` and `egress`, and connections to DNS and to the groups `linked`. */
@@ -592,13 +622,14 @@ function nodePolicy(settings: Settings, { name, linked, isClientFacing }: Group)
   if (isClientFacing && gateway !== null) dialers.push(gateway);
   const selectors: LabelSelector[] = [];
   if (dialers.length > 0) selectors.push(ofGroups(settings, dialers));
-  if (isClientFacing)
-    selectors.push({ matchLabels: { [labels.client]: settings.partOf ?? settings.name } });
+  const clients = { matchLabels: { [labels.client]: settings.partOf ?? settings.name } };
+  if (isClientFacing) selectors.push(clients);
   const from = selectors.map((podSelector) => ({ podSelector }));
   const metrics = { from: [{ namespaceSelector: {} }], ports: [{ port: ports.metrics }] };
   // A rule without sources would allow everyone.
   const nodes = from.length === 0 ? [] : [{ from, ports: [nodePorts] }];
-  return policy(settings, name, [...nodes, metrics], linked);
+  const control = { from: [{ podSelector: clients }], ports: [{ port: ports.control }] };
+  return policy(settings, name, [...nodes, metrics, ...(settings.partOf ? [control] : [])], linked);
 }
 
 /** Anyone may connect to a gateway, which demands the token. */

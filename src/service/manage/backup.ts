@@ -18,7 +18,7 @@ import { spread } from './assignment.ts';
 import { intentOf } from './change.ts';
 import type { Row } from './group-operator.ts';
 import { Refusal, type Release } from './release.ts';
-import { footprintsOf, requireRoom } from './room.ts';
+import { footprintsOf, requireHosts, requireRoom } from './room.ts';
 import { readAllBuckets } from './snapshots.ts';
 import { bucketsOfRows, conversionOf, requireSameProgram } from './upgrade.ts';
 import { hasSameBuckets } from './upgrade-trial.ts';
@@ -137,6 +137,7 @@ export async function planRestoration(
   const before = await admin.read();
   const [from, to] = [backup.release, await admin.activeRelease(before)];
   requireSameProgram(from, to);
+  for (const { hosts } of activeGroups(before.catalog)) requireHosts(before.catalog.room, hosts);
   const rehashes = mapping !== null || !hasSameBuckets(from, to);
   const owners = evenOwners(activeGroups(before.catalog));
   const atMs = admin.wallMs();

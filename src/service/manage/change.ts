@@ -6,6 +6,7 @@ import { type Catalog, groupName, type Listing } from '../client/catalog.ts';
 import { type Admin, filesOf, packed } from './admin.ts';
 import { withTarget } from './assignment.ts';
 import { Refusal } from './release.ts';
+import { requireHosts } from './room.ts';
 import { type GroupStatus, readStatus } from './status.ts';
 import { requireSameProgram } from './upgrade.ts';
 import { tryUpgrade, type UpgradeRequest } from './upgrade-trial.ts';
@@ -64,6 +65,9 @@ export async function planChange(admin: Admin, request: ChangeRequest): Promise<
   }
   const files = { data: filesOf(target.release), directory: filesOf(target.directory) };
   const staffed = withTarget(catalog, { ...target, ...files, kept });
+  for (const { id, hosts } of staffed.groups) {
+    if (id >= catalog.nextGroup) requireHosts(catalog.room, hosts);
+  }
   const isStalled = found.some(
     ({ id, measured }) => id === before.move?.target && !measured.hasQuorum,
   );

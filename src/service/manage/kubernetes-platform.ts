@@ -1,15 +1,25 @@
 /**
- * Runs the groups of a managed deployment on Kubernetes. A group is the StatefulSets, Services, budgets
- * and policies that `emit` writes for a fixed plan. The controller only creates and deletes these objects.
+ * Runs a managed deployment on Kubernetes. The common hosts are one StatefulSet. A group with hosts of its
+ * own is the StatefulSets, Services, budgets and policies that `emit` writes for a fixed plan.
  */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
+import type { ObjectMeta } from 'kubernetes-types/meta/v1.d.ts';
+import { at } from '../../base/assert.ts';
 import { wireTopology } from '../../engine/exec/topology.ts';
-import { type GroupAddress, groupName } from '../client/catalog.ts';
-import { type Deployment, describeDeployment, paths, peersOf } from '../emit/deployment.ts';
+import { groupName } from '../client/catalog.ts';
 import {
+  containersOf,
+  type Deployment,
+  describeDeployment,
+  paths,
+  ports,
+} from '../emit/deployment.ts';
+import {
+  commonHosts,
+  commonHostsName,
   groupObjects,
   type KubernetesObject,
   labels,
@@ -17,30 +27,34 @@ import {
   managedResources,
   sharedMapName,
 } from '../emit/kubernetes.ts';
-import type { Authority } from '../runtime/authority.ts';
 import { replaceFile } from '../runtime/replace-file.ts';
-import { credentialFiles } from '../wire/identity.ts';
-import { namedHosts } from '../wire/named-hosts.ts';
-import { printPeers } from '../wire/peers.ts';
-import { planHash } from '../wire/plan-hash.ts';
-import { decodeRecord, encodeRecord, type GroupRecord, Platform } from './platform.ts';
+import type { HostContact } from '../wire/host-control.ts';
+import { credentialsAsFiles } from '../wire/identity.ts';
+import { type NamedHost, namedHosts } from '../wire/named-hosts.ts';
+import { type ContainerOptions, ContainerPlatform, type Tenancy } from './container-platform.ts';
+import { decodeRecord, encodeRecord, type GroupRecord } from './platform.ts';
+import type { Release } from './release.ts';
 import { programOf } from './release-program.ts';
 
 const RECORD = 'program.group';
 const requestMs = 30_000;
+/** With two gateways, HTTP survives the loss of a host even if no group runs on the common ones. */
+const commonHostsMin = 2;
+const commonHostsMax = 32;
 
-export class KubernetesPlatform extends Platform {
+export class KubernetesPlatform extends ContainerPlatform {
   readonly #settings: ManagedSettings;
-  readonly #authority: Authority;
   readonly #server: string;
   readonly #namespace = readFileSync(join(paths.account, 'namespace'), 'utf8');
-  readonly #addresses = new Map<number, GroupAddress>();
+  /** What this controller has applied. One with a new image thus rolls all pods. */
+  readonly #appliedGroups = new Set<number>();
+  #appliedCount = 0;
+  readonly #ownHosts = new Map<number, readonly Tenancy[]>();
 
   /** Must run in the controller's pod. `server` is the host and port of the Kubernetes API. */
-  constructor(settings: ManagedSettings, authority: Authority, server: string) {
-    super();
+  constructor(options: ContainerOptions, settings: ManagedSettings, server: string) {
+    super(options);
     this.#settings = settings;
-    this.#authority = authority;
     this.#server = server;
   }
 
@@ -55,43 +69,56 @@ export class KubernetesPlatform extends Platform {
     return items.map((each) => [Number(each.metadata?.name?.replace(/.*-g/, '')), recordIn(each)]);
   }
 
-  protected async createRecord(id: number, record: GroupRecord): Promise<GroupRecord> {
+  protected async storeRecord(id: number, record: GroupRecord): Promise<GroupRecord> {
     const metadata = this.#metadata(id);
     const binaryData = { [RECORD]: encodeRecord(record).toString('base64') };
-    const data = { 'peers.json': printPeers(this.#describe(id, record).peers) };
-    await this.#request('POST', 'ConfigMap', '', { metadata, binaryData, data, immutable: true });
+    await this.#request('POST', 'ConfigMap', '', { metadata, binaryData, immutable: true });
     return recordIn(await this.#request('GET', 'ConfigMap', `/${metadata.name}`));
   }
 
-  /** A controller with a new image thus rolls all groups. */
-  protected async run(id: number, record: GroupRecord): Promise<GroupAddress> {
-    const known = this.#addresses.get(id);
-    if (known !== undefined) return known;
-    const { deployment, peers } = this.#describe(id, record);
-    for (const { name, hosts } of deployment.groups) {
-      const stringData: Record<string, string> = {};
-      for (const [member, host] of hosts.entries()) {
-        const credentials = await this.#authority.issueHost(host, false);
-        for (const part of ['ca', 'cert', 'key'] as const)
-          stringData[`${member}.${credentialFiles[part]}`] = credentials[part];
-      }
-      await this.#request('POST', 'Secret', '', {
-        metadata: { ...this.#metadata(id), name },
-        stringData,
-      });
-    }
+  protected commonCount(): number {
+    const used = this.commonRecords().flatMap(({ hosts }) => hosts.colocation);
+    return Math.max(commonHostsMin, 1 + Math.max(...used));
+  }
+
+  /** The common hosts suit a placement only while each is known to have a machine or a zone to itself. */
+  protected commonLimit({ spread: wanted }: Release): number {
+    const { spread } = this.#settings;
+    if (wanted === undefined) return commonHostsMax;
+    if (spread?.zones !== wanted.zones) return 0;
+    return Math.min(commonHostsMax, spread.zones > 1 ? spread.zones : spread.machines);
+  }
+
+  protected commonHost(number: number): HostContact {
+    const base = commonHostsName(this.#settings.name);
+    return this.#contact(`${base}-${number}`, base, `host-${number}`);
+  }
+
+  protected override ownHosts(id: number, record: GroupRecord): readonly Tenancy[] {
+    const tenancies =
+      this.#ownHosts.get(id) ??
+      containersOf(this.#describe(id, record)).map(({ name, group, host }) => ({
+        contact: this.#contact(name, group.base, at(host.nodes, 0)),
+        runs: host,
+      }));
+    this.#ownHosts.set(id, tenancies);
+    return tenancies;
+  }
+
+  protected override async provide(id: number, record: GroupRecord): Promise<void> {
+    await this.#provideCommonHosts();
+    if (record.hosts.pool === 'shared' || this.#appliedGroups.has(id)) return;
+    const deployment = this.#describe(id, record);
+    for (const { name, hosts } of deployment.groups)
+      await this.#createSecret({ ...this.#metadata(id), name }, hosts);
     for (const object of groupObjects({ ...this.#settings, ...deployment }))
       await this.#apply(object);
-    const address = {
-      plan: planHash(deployment.topology.program),
-      peers: Object.fromEntries(peers),
-    };
-    this.#addresses.set(id, address);
-    return address;
+    this.#appliedGroups.add(id);
   }
 
   protected async destroy(id: number): Promise<void> {
-    this.#addresses.delete(id);
+    this.#appliedGroups.delete(id);
+    this.#ownHosts.delete(id);
     const selector = `?labelSelector=${labels.deployment}=${this.#metadata(id).name}`;
     for (const kind of Object.keys(managedResources)) await this.#request('DELETE', kind, selector);
   }
@@ -109,13 +136,32 @@ export class KubernetesPlatform extends Platform {
     await this.#apply(map, name);
   }
 
-  #describe(id: number, record: GroupRecord) {
-    const deployment = describeGroup(this.#settings, this.#metadata(id).name, record);
-    const peers = peersOf(
-      deployment,
-      ({ name, group }) => `${name}.${group.base}.${this.#namespace}.svc`,
-    );
-    return { deployment, peers };
+  async #provideCommonHosts(): Promise<void> {
+    const count = this.commonCount();
+    if (count === this.#appliedCount) return;
+    // The Secret never changes, so it has the keys of all hosts that there may be.
+    const all = commonHosts(this.#settings, commonHostsMax);
+    for (const { name, hosts } of all.groups) await this.#createSecret({ name }, hosts);
+    for (const object of groupObjects(commonHosts(this.#settings, count)))
+      await this.#apply(object);
+    this.#appliedCount = count;
+  }
+
+  async #createSecret(metadata: ObjectMeta, hosts: readonly NamedHost[]): Promise<void> {
+    const stringData: Record<string, string> = {};
+    for (const [member, host] of hosts.entries()) {
+      const files = credentialsAsFiles(await this.options.authority.issueHost(host, false));
+      for (const [file, text] of Object.entries(files)) stringData[`${member}.${file}`] = text;
+    }
+    await this.#request('POST', 'Secret', '', { metadata, stringData });
+  }
+
+  #contact(pod: string, service: string, identity: string): HostContact {
+    return { host: `${pod}.${service}.${this.#namespace}.svc`, port: ports.control, identity };
+  }
+
+  #describe(id: number, record: GroupRecord): Deployment {
+    return describeGroup(this.#settings, this.#metadata(id).name, record);
   }
 
   #metadata(id: number) {

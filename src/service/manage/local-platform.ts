@@ -5,7 +5,7 @@
  * `credentials/`, and the hosts that log to `logs/`. `peers.json` tells clients where the directory is.
  */
 
-import { readdirSync, readFileSync, rmSync, statfsSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { withParameters } from '../../language/ir/constant.ts';
 import { type GroupAddress, type GroupRoom, groupName } from '../client/catalog.ts';
@@ -16,23 +16,10 @@ import { HostPool } from '../runtime/supervisor/colocation.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import { Supervisor } from '../runtime/supervisor/supervisor.ts';
 import { type CompiledRelease, compileApart } from './compile-apart.ts';
-import { decodeRecord, encodeRecord, FIRST_GROUP, type GroupRecord, Platform } from './platform.ts';
-import type { Release, Target } from './release.ts';
-
-/**
- * A new group joins the existing hosts while each uses less than this part of its heap limit. A move
- * may double their data for a while.
- */
-const sharedHeapMax = 1 / 3;
-
-/** Returns the records of a managed deployment's groups, by number. Throws as `decodeRecord` does. */
-export function recordsIn(folder: string): readonly (readonly [number, GroupRecord])[] {
-  return readdirSync(join(folder, 'groups')).flatMap((name) => {
-    const id = /^g(\d+)\.group$/.exec(name)?.[1];
-    if (id === undefined) return [];
-    return [[Number(id), decodeRecord(readFileSync(join(folder, 'groups', name)))] as const];
-  });
-}
+import { type GroupRecord, Platform } from './platform.ts';
+import { deleteRecordFile, diskBytesOf, readRecordFiles, writeRecordFile } from './record-files.ts';
+import type { Release } from './release.ts';
+import { hasRoom } from './room.ts';
 
 export class LocalPlatform extends Platform {
   /** By the number of the group. */
@@ -52,7 +39,6 @@ export class LocalPlatform extends Platform {
     super();
     this.#options = options;
     this.#hosts = new HostPool(options);
-    for (const name of ['groups', 'logs']) makeFolder(join(options.folder, name), 0o700);
   }
 
   /** Resolves with the names of the nodes that had to be killed. */
@@ -61,33 +47,28 @@ export class LocalPlatform extends Platform {
     return (await Promise.all(Array.from(this.supervisors.values(), (each) => each.stop()))).flat();
   }
 
-  /** Generates the code of the first data groups on another core, while the directory starts. */
-  override async open(first: Target): Promise<void> {
-    const stored = recordsIn(this.#options.folder).map(([id, { release }]) => ({ id, release }));
-    const groups = stored.length > 0 ? stored : [{ id: FIRST_GROUP + 1, release: first.release }];
-    for (const { id, release } of groups) void this.#compile(id, release);
-    await super.open(first);
-  }
-
   override room(): GroupRoom {
     const room = super.room();
     const nodes = [...this.supervisors.values()].flatMap((supervisor) => supervisor.nodes);
-    const bytesMax = sharedHeapMax * room.memory;
-    const sharesHosts = nodes.every(({ status }) => (status?.residentBytes ?? 0) < bytesMax);
+    const sharesHosts = nodes.every(({ status }) => hasRoom(status?.residentBytes ?? 0, room));
     return { ...room, sharesHosts };
   }
 
+  /** Generates the group's code on another core, while the directory starts. */
+  protected override expect(id: number, release: Release): void {
+    void this.#compile(id, release);
+  }
+
   protected diskBytes(): number {
-    const { blocks, bsize } = statfsSync(this.#options.folder);
-    return blocks * bsize;
+    return diskBytesOf(this.#options.folder);
   }
 
   protected async readRecords(): Promise<readonly (readonly [number, GroupRecord])[]> {
-    return recordsIn(this.#options.folder);
+    return readRecordFiles(this.#options.folder);
   }
 
   protected async createRecord(id: number, record: GroupRecord): Promise<GroupRecord> {
-    replaceFile(`${this.#folderOf(id)}.group`, encodeRecord(record));
+    writeRecordFile(this.#options.folder, id, record);
     return record;
   }
 
@@ -102,7 +83,7 @@ export class LocalPlatform extends Platform {
     this.supervisors.delete(id);
     this.#generated.delete(id);
     rmSync(this.#folderOf(id), { recursive: true, force: true });
-    rmSync(`${this.#folderOf(id)}.group`, { force: true });
+    deleteRecordFile(this.#options.folder, id);
   }
 
   protected async writeShared(name: string, text: string): Promise<void> {
@@ -114,6 +95,7 @@ export class LocalPlatform extends Platform {
     const { program: shared, sources } = await this.#compile(id, release);
     const program = withParameters(shared, { [release.identityParameter]: identity });
     if (this.#isStopping) throw new Error('the deployment is stopping');
+    makeFolder(join(folder, 'logs'), 0o700);
     const pool = hosts.pool === 'own' ? id : hosts.pool;
     const supervisor = new Supervisor(program, {
       ...this.#options,

@@ -1,4 +1,4 @@
-/** What runs the processes of a managed deployment: the supervisors of `run`, or Kubernetes. */
+/** What runs the processes of a managed deployment: the supervisors of `run`, or containers. */
 
 import { randomInt } from 'node:crypto';
 import { getHeapStatistics } from 'node:v8';
@@ -15,6 +15,7 @@ import { hostsOfDirectory, interfaceOf, Refusal, type Release, type Target } fro
 
 /** The group that holds the directory at the first start. */
 export const FIRST_GROUP = 1;
+const FIRST_DATA_GROUP = FIRST_GROUP + 1;
 
 /** What a platform stores about a group, so that it can start without the directory. */
 export interface GroupRecord {
@@ -22,6 +23,15 @@ export interface GroupRecord {
   readonly identity: number;
   readonly release: Release;
   readonly hosts: GroupHosts;
+  /** In containers, the nodes of each host have consecutive ports from this one on. */
+  readonly firstPort?: number;
+}
+
+/** A file that clients or nodes read. */
+type SharedFile = 'peers.json' | 'revoked';
+
+export function isDirectory({ roles }: Release): boolean {
+  return roles[0]?.lo === bucketCount;
 }
 
 export function encodeRecord(record: GroupRecord): Buffer {
@@ -42,15 +52,32 @@ export abstract class Platform {
   /** The groups of the directory, as last published. */
   directories: readonly Contact[] = [];
   #records = new Map<number, GroupRecord>();
-  readonly #published = new Map<string, string>();
+  #isLoaded = false;
+  readonly #published = new Map<SharedFile, string>();
+
+  protected get records(): ReadonlyMap<number, GroupRecord> {
+    return this.#records;
+  }
+
+  protected get published(): ReadonlyMap<SharedFile, string> {
+    return this.#published;
+  }
+
+  /** Reads the records, unless it has done so before. It writes nothing, and rejects as `decodeRecord` throws. */
+  async load(): Promise<void> {
+    if (!this.#isLoaded) this.#records = new Map(await this.readRecords());
+    this.#isLoaded = true;
+  }
 
   /** Starts the groups of the directory that exist, or else the first one of this plan. */
   async open(first: Target): Promise<void> {
-    this.#records = new Map(await this.readRecords());
+    await this.load();
     const all = Array.from(this.#records, ([id, { release, hosts }]) => ({ id, release, hosts }));
-    const known = all.filter(({ release }) => release.roles[0]?.lo === bucketCount);
+    const known = all.filter(({ release }) => isDirectory(release));
+    for (const { id, release } of all) this.expect(id, release);
     if (all.length === 0) {
-      const hosts = hostsOfDirectory(first.placement, FIRST_GROUP + 1);
+      this.expect(FIRST_DATA_GROUP, first.release);
+      const hosts = hostsOfDirectory(first.placement, FIRST_DATA_GROUP);
       known.push({ id: FIRST_GROUP, release: first.directory, hosts });
     }
     if (known.length === 0)
@@ -95,6 +122,9 @@ export abstract class Platform {
     return { memory: getHeapStatistics().heap_size_limit, disk: this.diskBytes() };
   }
 
+  /** Announces a group that will start once the directory is up. */
+  protected expect(_id: number, _release: Release): void {}
+
   /** Returns the size of the disk or volume of a node. */
   protected abstract diskBytes(): number;
   protected abstract readRecords(): Promise<readonly (readonly [number, GroupRecord])[]>;
@@ -104,10 +134,9 @@ export abstract class Platform {
   protected abstract run(id: number, record: GroupRecord): Promise<GroupAddress>;
   /** Deletes the record last, so that an interrupted removal is repeated. */
   protected abstract destroy(id: number): Promise<void>;
-  /** Replaces a file that clients or nodes read. */
-  protected abstract writeShared(name: 'peers.json' | 'revoked', text: string): Promise<void>;
+  protected abstract writeShared(name: SharedFile, text: string): Promise<void>;
 
-  async #publish(name: 'peers.json' | 'revoked', text: string): Promise<void> {
+  async #publish(name: SharedFile, text: string): Promise<void> {
     if (this.#published.get(name) !== text) await this.writeShared(name, text);
     this.#published.set(name, text);
   }

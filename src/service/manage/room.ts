@@ -1,8 +1,8 @@
-/** Estimates whether some groups can hold a state. */
+/** Estimates whether some hosts can take a group, and whether some groups can hold a state. */
 
 import { groupBy, sum } from '../../base/collections.ts';
 import { counted } from '../../base/counted.ts';
-import type { GroupRoom, Room } from '../client/catalog.ts';
+import type { GroupHosts, GroupRoom, Room } from '../client/catalog.ts';
 import type { Row } from './group-operator.ts';
 import { Refusal, type Release } from './release.ts';
 
@@ -22,6 +22,30 @@ const remedies: Readonly<Record<keyof Room, string>> = {
   memory: 'a larger heap (NODE_OPTIONS=--max-old-space-size=MIB)',
   disk: 'larger disks',
 };
+
+/** A host takes a new group while it uses less than a third of its heap limit. A move may double its data. */
+export function hasRoom(residentBytes: number, { memory }: Room): boolean {
+  return residentBytes < memory / 3;
+}
+
+/** Throws `Refusal` if a new group needs hosts that the platform cannot create. */
+export function requireHosts(
+  { hostsMax, sharesHosts }: Pick<GroupRoom, 'hostsMax' | 'sharesHosts'>,
+  { colocation }: GroupHosts,
+): void {
+  if (hostsMax === undefined) return;
+  const needed = new Set(colocation).size;
+  if (needed > hostsMax) {
+    throw new Refusal(
+      `a new group needs ${needed} hosts. This deployment has ${hostsMax} running, and Docker Compose cannot create more. Start any that are down, choose a plan with --machines ${hostsMax}, or add hosts (docs/guides/deploy.md#docker-compose)`,
+    );
+  }
+  if (sharesHosts === false) {
+    throw new Refusal(
+      `a new group needs new hosts, because one already uses a third of its heap, and Docker Compose cannot create any. Start the containers with a larger heap (COMPART_NODE_OPTIONS=--max-old-space-size=MIB)`,
+    );
+  }
+}
 
 export function footprintsOf(
   rows: readonly Row[],

@@ -169,11 +169,11 @@ async function measureRole(admin: Admin, operator: GroupOperator, windowMs: numb
   };
 }
 
-async function silentNodes({ address }: Group): Promise<readonly string[]> {
+async function silentNodes({ id, address }: Group): Promise<readonly string[]> {
   const silent = Object.entries(address?.peers ?? {}).map(async ([name, peer]) => {
     if (peer === null) return [name];
     if (peer.metrics === null) return [];
-    const url = `http://${printAddress(peer.metrics)}/healthz`;
+    const url = `http://${printAddress(peer.metrics)}/healthz?node=${groupName(id)}/${name}`;
     const response = await fetch(url, {
       method: 'HEAD',
       signal: AbortSignal.timeout(healthMs),

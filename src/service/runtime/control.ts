@@ -27,6 +27,14 @@ export interface StartNode {
 /** One metric with its series, as `Registry.getMetricsAsJSON` returns it. */
 export type MetricObject = MetricObjectWithValues<MetricValue<string>>;
 
+/** The groups of a managed deployment have the same node names, so a label tells their series apart. */
+export function withGroupLabel(metrics: readonly MetricObject[], group: string): MetricObject[] {
+  return metrics.map((metric) => ({
+    ...metric,
+    values: metric.values.map((each) => ({ ...each, labels: { ...each.labels, group } })),
+  }));
+}
+
 /** A message for a whole host (`shrink-heap.ts`). */
 export interface Shrink {
   readonly kind: 'shrink';

@@ -1,7 +1,7 @@
 /**
- * The entry point of a host under `optimize run`: one process that serves any nodes of any groups
- * (ADR 67). It gets them from the supervisor, reports to it, and exits when it disconnects. A thread of
- * `node-thread.ts` runs this module too, and its host stands in for the supervisor.
+ * A host: one process that serves any nodes of any groups (ADR 67). Under `optimize run` this is its
+ * entry point. It gets the nodes from the supervisor, reports to it, and exits when it disconnects. A
+ * thread of `node-thread.ts` runs this module too, and its host stands in for the supervisor.
  */
 
 import { fileURLToPath } from 'node:url';
@@ -24,6 +24,7 @@ import {
 import { type Logger, newLogger } from './logger.ts';
 import { cpuUs } from './metrics.ts';
 import { NodeThread } from './node-thread.ts';
+import { newCallCounter } from './runaway-calls.ts';
 import { type NodeFailure, type ServedNode, serveNode, v8Flags } from './serve-node.ts';
 import { shrinkHeap } from './shrink-heap.ts';
 import { Throttle } from './throttle.ts';
@@ -32,6 +33,8 @@ import { Throttle } from './throttle.ts';
 export const HOST_ENTRY: string = fileURLToPath(import.meta.url);
 
 let isReporting = false;
+/** Gets the reports of a host whose supervisor runs in the same process. */
+let ownSupervisor: ((message: FromHost) => void) | null = null;
 
 /** By the number that the supervisor has given them. */
 const nodes = new Map<number, HostedNode>();
@@ -50,6 +53,7 @@ function runThrottled(call: () => void): void {
 
 /** Resolves once the message has left, or cannot leave. */
 function sendToSupervisor(message: FromHost<unknown>): Promise<unknown> {
+  if (ownSupervisor !== null) return Promise.resolve(ownSupervisor(message as FromHost));
   if (parentPort !== null) return Promise.resolve(parentPort.postMessage(message));
   return new Promise((resolve) => process.send?.(message, resolve));
 }
@@ -123,7 +127,7 @@ class HostedNode {
       defer: (call) => defer(() => runThrottled(call)),
       onChange: () => this.report(),
       onFailed: fail,
-      ...(parentPort && { watch: { calls: workerData, abort: () => process.exit(1) } }),
+      watch: { calls: workerData ?? newCallCounter(), abort: () => process.exit(1) },
     });
     if (served.kind === 'err') return fail(served.error);
     this.#served = served.value;
@@ -213,6 +217,24 @@ function serve(supervisor: NodeJS.Process | MessagePort): void {
   supervisor.on('message', handleControlMessage);
   process.on('uncaughtException', reportBug);
   process.on('unhandledRejection', reportBug);
+}
+
+export interface OwnHost {
+  readonly send: (message: ToHost) => void;
+  readonly network: LocalNetwork;
+}
+
+/** Makes this process a host, whose supervisor is the caller. */
+export function becomeHost(onMessage: (message: FromHost) => void): OwnHost {
+  ownSupervisor = onMessage;
+  setFlagsFromString(v8Flags);
+  // Each node unlocks its folder when the process exits.
+  process.setMaxListeners(0);
+  const send = (message: ToHost): void => {
+    startReports(message);
+    handleControlMessage(message);
+  };
+  return { send, network };
 }
 
 if (parentPort !== null && workerData instanceof Int32Array) serve(parentPort);

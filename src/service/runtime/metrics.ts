@@ -4,15 +4,7 @@
 
 import { X509Certificate } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
-import {
-  AggregatorRegistry,
-  Counter,
-  exponentialBuckets,
-  Gauge,
-  type Metric,
-  Registry,
-} from 'prom-client';
-import { at } from '../../base/assert.ts';
+import { Counter, exponentialBuckets, Gauge, type Metric, Registry } from 'prom-client';
 import type { Credentials } from '../wire/identity.ts';
 import type { Counters, NodeStatus, Timings } from './status.ts';
 
@@ -96,7 +88,12 @@ export function nodeMetrics(node: string, status: () => NodeStatus): NodeMetrics
   const timing = (name: keyof Timings) =>
     addDurations(registry, `compart_${name}_duration_seconds`, durations[name], bucketSeconds)({});
   const timings = { batch: timing('batch'), flush: timing('flush'), quota: timing('quota') };
-  return { registry, timings, server: metricsServer([{ registry, status }]) };
+  const server = metricsServer({
+    metrics: () => registry.metrics(),
+    waitsFor: (needsLinks) => awaitedBy(status(), needsLinks),
+    runs: () => true,
+  });
+  return { registry, timings, server };
 }
 
 const bucketSeconds = exponentialBuckets(1 / 2 ** 14, 4, 9);
@@ -172,30 +169,34 @@ export function cpuUs(): number {
   return user + system;
 }
 
-/** Serves the metrics of the nodes of one process. It is ready if all of them are. */
-export function metricsServer(
-  nodes: readonly { readonly registry: Registry; readonly status: () => NodeStatus }[],
-): Server {
-  const { registry } = at(nodes, 0);
-  const readMetrics = async (): Promise<string> => {
-    if (nodes.length === 1) return registry.metrics();
-    const all = await Promise.all(nodes.map((node) => node.registry.getMetricsAsJSON()));
-    return AggregatorRegistry.aggregate(all).metrics();
-  };
+/** Returns what keeps a node from being ready, or null. */
+export function awaitedBy({ waitsFor, connected }: NodeStatus, needsLinks: boolean): string | null {
+  return waitsFor ?? (needsLinks && !connected ? 'a link' : null);
+}
+
+/** One node, or a host with all its nodes. */
+export interface Monitored {
+  readonly metrics: () => Promise<string>;
+  /** Returns null if it is ready. */
+  readonly waitsFor: (needsLinks: boolean) => string | null;
+  /** Answers `/healthz?node=NAME`, because a host outlives a node that has failed. */
+  readonly runs: (node: string) => boolean;
+}
+
+export function metricsServer({ metrics, waitsFor, runs }: Monitored): Server {
   const limits = { headersTimeout: 5000, requestTimeout: 5000, connectionsCheckingInterval: 5000 };
   const server = createServer(limits, async ({ url = '' }, response) => {
     const reply = (code: number, text: string, type = 'text/plain'): void =>
       void response.writeHead(code, { 'content-type': type }).end(text);
-    const [path] = url.split('?');
-    if (path === '/metrics') reply(200, await readMetrics(), registry.contentType);
+    const [path, query] = url.split('?');
+    const node = new URLSearchParams(query).get('node');
+    if (path === '/metrics') reply(200, await metrics(), Registry.PROMETHEUS_CONTENT_TYPE);
+    else if (path === '/healthz' && node !== null && !runs(node)) reply(503, 'the node is down\n');
     else if (path === '/healthz') reply(200, 'ok\n');
     else if (path === '/readyz' || path === '/readyz/links') {
-      const statuses = nodes.map(({ status }) => status());
-      const [awaited] = statuses.flatMap(({ waitsFor }) => waitsFor ?? []);
-      if (awaited !== undefined) reply(503, `waiting for ${awaited}\n`);
-      else if (statuses.every(({ connected }) => connected) || path === '/readyz')
-        reply(200, 'ok\n');
-      else reply(503, 'waiting for a link\n');
+      const awaited = waitsFor(path === '/readyz/links');
+      if (awaited === null) reply(200, 'ok\n');
+      else reply(503, `waiting for ${awaited}\n`);
     } else reply(404, 'the paths are /metrics, /healthz and /readyz\n');
   });
   // Strangers must not use up the file descriptors that the log and the peers need.

@@ -8,7 +8,6 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { Worker } from 'node:worker_threads';
 import { sha256 } from '../../base/digest.ts';
 import { webGlobals } from '../../base/embedded-code.ts';
 import { abandonedCall, embeddedFunction } from '../../engine/exec/embedded-function.ts';
@@ -78,32 +77,25 @@ export function newCallCounter(): Int32Array {
   return new Int32Array(new SharedArrayBuffer(8));
 }
 
-/** Starts a watchdog that kills this process. Returns the counter that it watches. */
-function startWatchdog(): Int32Array {
-  const workerData = newCallCounter();
-  new Worker(watchdogCode(callMsMax), { eval: true, workerData, execArgv: [] }).unref();
-  return workerData;
-}
-
-/** Returns the embedded functions of a program. Without `watch`, the first call starts a watchdog. */
+/** Returns the embedded functions of a program. */
 export function guardedFunctions(
   { functions }: Program,
   disk: Disk,
   report: Report,
-  watch?: CallWatch,
+  watch: CallWatch,
 ): ExternalFunctions {
   let guard: Guard | undefined;
   const guarded = functions.flatMap(({ name, code }) => {
     if (code === undefined) return [];
     const call = embeddedFunction(code, (args, direct) => {
       try {
-        guard ??= new Guard(disk, report, watch?.calls ?? startWatchdog());
+        guard ??= new Guard(disk, report, watch.calls);
         return guard.call(code, args, direct);
       } catch (thrown) {
         if (!(thrown instanceof Error && 'syscall' in thrown)) throw thrown;
         // The engine would take an exception for a fault of the command, on this replica alone.
         report(`a call cannot be guarded: ${thrown.message}`);
-        return watch === undefined ? process.kill(process.pid, 'SIGKILL') : watch.abort();
+        return watch.abort();
       }
     });
     return [[name, call]];

@@ -1,6 +1,5 @@
 /**
- * Connects a node to real sockets, a folder and a metrics port. `optimize node` and the hosts of
- * `optimize run` both start here.
+ * Connects a node of a host to real sockets, a folder and a metrics port.
  */
 
 import type { Registry } from 'prom-client';
@@ -24,7 +23,6 @@ import type { Durability } from './log/durable-log.ts';
 import type { Logger } from './logger.ts';
 import { addExpiry, nodeMetrics } from './metrics.ts';
 import type { Batching } from './node/dispatcher.ts';
-import { lacksDurableWitness } from './node/membership.ts';
 import { NodeRunner, orSystemError, type RunnerFailure } from './node/runner.ts';
 import { type PackedSource, unpackSource } from './packed-source.ts';
 import { type CallWatch, guardedFunctions } from './runaway-calls.ts';
@@ -61,6 +59,8 @@ export interface NodeSettings {
   /** The addresses to listen on. Port 0 selects any free port. */
   readonly address: Address;
   readonly metricsAddress: Address | null;
+  /** The address at which its peers dial it, if that differs from `address`. */
+  readonly knownAs?: Address;
   /** Null accepts anyone, without encryption. */
   readonly credentials: Credentials | null;
   /** The file that lists the revoked certificates, if there is one. */
@@ -87,8 +87,8 @@ export interface NodeEnvironment {
   readonly onChange: () => void;
   /** Called when the node has stopped for good. It keeps its folder and ports until `stop`. */
   readonly onFailed: (failure: NodeFailure) => void;
-  /** Present if another thread can end this node alone. */
-  readonly watch?: CallWatch;
+  /** Counts only for a node that calls embedded code, which has a thread of its own. */
+  readonly watch: CallWatch;
 }
 
 export interface ServedNode {
@@ -97,8 +97,6 @@ export interface ServedNode {
   readonly address: Address;
   readonly metricsAddress: Address | null;
   readonly registry: Registry;
-  /** See `lacksDurableWitness`. */
-  readonly isUnwitnessed: boolean;
   /** Stops gracefully, and releases the folder and the ports. Call it only once. */
   readonly stop: () => Promise<void>;
 }
@@ -196,7 +194,7 @@ async function start(
   );
   if (listener.kind === 'err') return err(portFailure(settings.address, listener.error));
   const { address } = listener.value;
-  cleanups.push(listener.value.close, network.listen(address, runner.accept));
+  cleanups.push(listener.value.close, network.listen(settings.knownAs ?? address, runner.accept));
   let { metricsAddress } = settings;
   if (metricsAddress !== null) {
     const bound = await bind(server, metricsAddress);
@@ -206,8 +204,7 @@ async function start(
   }
   const metrics = metricsAddress && printAddress(metricsAddress);
   logger.info({ address: printAddress(address), metrics, tls: credentials !== null }, 'listening');
-  const isUnwitnessed = lacksDurableWitness(topology, identity);
-  return ok({ runner, address, metricsAddress, registry, isUnwitnessed });
+  return ok({ runner, address, metricsAddress, registry });
 }
 
 export function portFailure(address: Address, code: string): NodeFailure {

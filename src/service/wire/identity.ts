@@ -22,6 +22,11 @@ export const credentialFiles: Readonly<Record<keyof Credentials, string>> = {
   key: 'tls.key',
 };
 
+/** Returns the contents of a folder of credentials, by file name. */
+export function credentialsAsFiles({ ca, cert, key }: Credentials): Record<string, string> {
+  return { [credentialFiles.ca]: ca, [credentialFiles.cert]: cert, [credentialFiles.key]: key };
+}
+
 /** The members `first` to `first + count - 1` of an external role. */
 export interface ClientRange {
   readonly role: string;

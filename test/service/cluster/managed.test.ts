@@ -29,16 +29,23 @@ async function operate(sandbox: Sandbox): Promise<void> {
     pauseMs: 500,
   });
   await clients.progress(30);
+  // The groups of a program share hosts. Those of this plan need three machines each.
+  const sets = async () =>
+    (await sandbox.run('kubectl -n store get statefulsets -o name')).match(/store-.*/g);
+  const shared = await sandbox.run('cluster/admin.sh apply - --groups 2 < store.ir');
+  expect(shared).toContain('runs in 2 groups');
+  expect(await sets()).toEqual(['store-controller', 'store-host']);
+  await sandbox.run('cluster/admin.sh apply - < small.json');
   expect(await follow(sandbox, 'managed-resize')).toContain('runs in 2 groups');
+  expect(await sets()).toEqual(['store-controller', 'store-g4-store', 'store-host']);
   await sandbox.run(`kubectl -n store rollout restart statefulset/store-controller
     kubectl -n store rollout status statefulset/store-controller`);
   expect(await follow(sandbox, 'managed-repair')).toContain('[ok] Applied');
   await clients.progress(30);
   expect(await clients.finish()).toMatchObject(intact);
 
-  // A restore holds requests. If that lasts seconds, the gateways are unready for 5 s after it.
   const read = () =>
-    sandbox.run(`kubectl -n store wait --for condition=Ready --timeout 60s pod/store-gateway-{0,1} >&2
+    sandbox.run(`kubectl -n store wait --for condition=Ready --timeout 120s pod/store-host-{0,1,2} >&2
       curl -fsS ${url}/v1/get -d '{"k": 1016}' --oauth2-bearer $(cat cluster/credentials/token)`);
   const before = await read();
   expect(before).toContain('"found":true');
@@ -50,7 +57,7 @@ async function operate(sandbox: Sandbox): Promise<void> {
   );
   // The objects and volumes of the retired groups go away.
   await sandbox.run(
-    `while kubectl -n store get statefulsets,pvc,secrets,services,configmaps -o name | grep 'store-g[1236]'; do sleep 1; done`,
+    `while kubectl -n store get statefulsets,pvc,secrets,services,configmaps -o name | grep 'store-g[123468]'; do sleep 1; done`,
   );
   expect(await read()).toBe(before);
 }

@@ -61,6 +61,13 @@ test('a class without replicas is corrected on its data, and then replicated', s
   expect(await resumed.post('first', first)).toMatchObject({ result: 'milk' });
 });
 
+test('a class without replicas gets credentials for an administrator', async () => {
+  freshFolder();
+  writeFileSync('list.ts', list(0));
+  expect(await run('credentials', 'list.ts')).toMatchObject({ status: 0 });
+  expect(readdirSync('credentials/clients')).toContain('admin');
+});
+
 test('a folder of the previous format is refused untouched', async () => {
   freshFolder();
   mkdirSync('data/groups', { recursive: true });

@@ -22,7 +22,7 @@ test('the help leads with the main job, and fits one screen', async () => {
   expectSmallScreen(out);
   expect(listedIn(out)).toEqual(['optimize', 'trace', 'bench', 'prove', 'verify', 'sim', 'run']);
   const omitted = commands.map(({ name }) => name).filter((name) => !out.includes(name));
-  expect(omitted).toEqual(['node', 'gateway', 'controller', 'lsp']);
+  expect(omitted).toEqual(['node', 'host', 'gateway', 'controller', 'lsp']);
 });
 
 test('`help --all` lists every command and the exit statuses', async () => {

@@ -140,7 +140,7 @@ export const accessCommands: readonly CommandSpec[] = [
 export const processCommands: readonly CommandSpec[] = [
   {
     name: 'node',
-    summary: 'run one process of a deployment',
+    summary: 'run one process of a fixed deployment',
     description: `Runs one node of a plan or a program until SIGTERM, with no supervisor. If nodes
       share hosts, the name host-N runs all those of one. Nodes may start in any order, on any machines.`,
     arguments: planOrProgram,
@@ -163,6 +163,27 @@ export const processCommands: readonly CommandSpec[] = [
     load: async () => (await import('../commands/node/command.ts')).nodeCommand,
   },
   {
+    name: 'host',
+    summary: 'run one process of a managed deployment',
+    description: `Runs the nodes and the gateway that a controller assigns to it, until SIGTERM. It
+      keeps them in its folder, and starts them again without the controller.`,
+    everyday: [
+      { name: 'folder', isRequired: true },
+      { name: 'credentials', detail: '(for the controller)', isRequired: true },
+      { name: 'listen', detail: '(for the controller; nodes use the same host)', isRequired: true },
+      { name: 'metrics', isRequired: true },
+    ],
+    advanced: [
+      'wait-for-peers',
+      ...runtimeFlags.filter((flag) => flag !== 'insecure'),
+      'functions',
+    ],
+    examples: [
+      'optimize host --folder data --credentials keys --listen 0.0.0.0:6999 --metrics 0.0.0.0:9000',
+    ],
+    load: async () => (await import('../commands/node/host.ts')).hostCommand,
+  },
+  {
     name: 'gateway',
     summary: 'serve a deployment over HTTP and JSON',
     description: `Serves POST /v1/CHANNEL for each request of a running deployment, and
@@ -182,9 +203,15 @@ export const processCommands: readonly CommandSpec[] = [
   },
   {
     name: 'controller',
-    summary: 'manage a deployment on Kubernetes',
-    description: 'Starts and stops groups, in the pod that `emit --format kubernetes` describes.',
-    examples: ['optimize controller'],
+    summary: 'manage a deployment in containers',
+    description: `Starts and stops groups, in the container that \`emit --format kubernetes\` or
+      \`compose\` describes.`,
+    everyday: [
+      { name: 'folder', isRequired: true },
+      { name: 'credentials', detail: '(those of the authority)', isRequired: true },
+      'token-file',
+    ],
+    examples: ['optimize controller --folder data --credentials credentials'],
     load: async () => (await import('../commands/manage/controller.ts')).controllerCommand,
   },
   {

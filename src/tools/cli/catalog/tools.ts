@@ -95,8 +95,8 @@ export const planCommands: readonly CommandSpec[] = [
     description: `Writes a plan as a program, a diagram, a typed client, a Rust project, or a folder
       that deploys it.`,
     details: `The formats client, service and dfir also take a program. The format compose takes
-      --image, --engine, --functions and --wait-for-peers. The other options of a deployment apply
-      only to kubernetes.`,
+      --image, --engine, --functions, --fixed and --wait-for-peers. The other options of a deployment
+      apply only to kubernetes.`,
     arguments: { '<plan>': 'a plan file, or latest (the last plan)' },
     everyday: [
       {

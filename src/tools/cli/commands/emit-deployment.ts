@@ -14,7 +14,11 @@ import { writePlan } from '../../../language/plan/codec.ts';
 import { bindingPlacement } from '../../../language/plan/machines.ts';
 import { rolesWithoutSpare } from '../../../language/plan/survival.ts';
 import { rustVersionMin, standaloneProject } from '../../../service/dfir/project.ts';
-import { composeFiles } from '../../../service/emit/compose.ts';
+import {
+  composeContacts,
+  composeFiles,
+  managedComposeFiles,
+} from '../../../service/emit/compose.ts';
 import {
   containersOf,
   type Deployment,
@@ -93,7 +97,7 @@ export const deploymentFlags: Readonly<
     'machines',
     'model',
   ],
-  compose: ['image', 'engine', 'functions', 'waitForPeers'],
+  compose: ['image', 'engine', 'functions', 'waitForPeers', 'fixed'],
 };
 
 /** Its presence shows that the files of a folder may be overwritten. */
@@ -124,7 +128,7 @@ export async function emitDeployment(
   }
   const functionsFile =
     flags.functions === undefined ? null : `functions${extname(flags.functions)}`;
-  const first = whyEmittedFixed(format, flags) ?? (await targetOf(plan));
+  const first = await firstTarget(format, plan, flags);
   const autoscaling = await readAutoscaleFlags(flags, first);
   if (autoscaling.kind === 'err') return autoscaling;
   const { autoscale, machines, model } = flags;
@@ -175,38 +179,50 @@ export async function emitDeployment(
     ...imageFiles(collectorFlags, isCompiled ? rustVersionMin : null),
     ...(typeof first === 'string'
       ? fixedFiles()
-      : controlledFiles(deployment, sizes, { first, autoscale: scaling })),
+      : controlledFiles(deployment, format === 'compose' ? { user } : sizes, {
+          first,
+          autoscale: scaling,
+        })),
   });
   if (written.kind === 'err') return written;
   const sizedFor = format === 'compose' ? null : sizes.rate;
   return ok(report(deployment, { out, plan: plan.file, sizedFor, first }, reportStream(stream)));
 }
 
-function whyEmittedFixed(format: DeploymentFormat, flags: DeploymentFlags): string | null {
+/** Resolves with the reason if the deployment is fixed. */
+async function firstTarget(
+  format: DeploymentFormat,
+  plan: LoadedPlan,
+  flags: DeploymentFlags,
+): Promise<Target | string> {
   if (flags.fixed) return '--fixed says so';
-  if (format === 'compose') return 'Compose has no controller';
   if (flags.engine === 'dfir') return 'it runs on the DFIR engine';
-  return null;
+  const first = await targetOf(plan);
+  if (typeof first === 'string' || format !== 'compose') return first;
+  const hosts = plan.program.hosts?.length ?? first.groups * first.release.processes;
+  const fits = new Set(first.placement.directory).size <= hosts;
+  return fits ? first : 'its directory needs more hosts than it has';
 }
 
 function controlledFiles(
   deployment: Deployment,
-  sizes: KubernetesOptions,
-  rest: Omit<ControllerFile, 'settings'>,
+  options: KubernetesOptions | { readonly user: string },
+  { first, autoscale }: Pick<ControllerFile, 'first' | 'autoscale'>,
 ): Files {
   const { name, image, functions, waitsForPeers = false } = deployment;
-  const settings = {
-    ...sizes,
-    name,
-    image,
-    functions,
-    waitsForPeers,
-    capacity: rest.first.capacity,
+  const fileWith = (platform: ControllerFile['platform']): Files => {
+    const file: ControllerFile = { platform, functions, autoscale, first };
+    return { [CONTROLLER_FILE]: JSON.stringify(file) };
   };
-  return {
-    ...managedFiles(deployment, sizes),
-    [CONTROLLER_FILE]: JSON.stringify({ ...rest, settings }),
-  };
+  if ('user' in options) {
+    return {
+      ...managedComposeFiles(deployment, options.user),
+      ...fileWith({ hosts: composeContacts(deployment) }),
+    };
+  }
+  const { capacity, release } = first;
+  const settings = { name, image, functions, waitsForPeers, capacity, spread: release.spread };
+  return { ...managedFiles(deployment, options), ...fileWith({ ...options, ...settings }) };
 }
 
 /** Returns the Cargo project that the image builds. */
@@ -280,7 +296,7 @@ function writeFolder(out: string, bundle: string, files: Files): Result<void, Fa
     }
     rmSync(join(app, 'compart'), { recursive: true, force: true });
     cpSync(bundle, join(app, 'compart'), { recursive: true });
-    // The controller's pod also compiles and optimizes.
+    // The controller's container also compiles and optimizes.
     for (const [path, from] of CONTROLLER_FILE in files ? compilerAssets() : []) {
       cpSync(from, join(app, 'compart', path), { recursive: true });
     }
@@ -323,15 +339,17 @@ function report(
   const { columns } = stream;
   const containers = containersOf(deployment).length;
   const inHosts = containers < topology.nodes.length ? ` in ${counted(containers, 'host')}` : '';
-  const nodes =
+  const gateways = counted(deployment.gatewayIdentities.length, 'gateway');
+  const verdict =
     typeof first === 'string'
-      ? counted(topology.nodes.length, 'node') + inHosts
-      : `a controller, ${counted(processesOf(first), 'node')}`;
-  const verdict = `${out} deploys ${nodes} and ${counted(deployment.gatewayIdentities.length, 'gateway')}`;
+      ? `${out} deploys ${counted(topology.nodes.length, 'node')}${inHosts} and ${gateways}`
+      : `${out} deploys a controller and ${counted(processesOf(first), 'node')}`;
   const essential = rolesWithoutSpare(topology.program);
   const next = [
     `optimize credentials ${plan} --out ${join(out, 'credentials')}`,
-    ...(gateway === null ? [] : [`openssl rand -hex 32 > ${join(out, 'credentials/token')}`]),
+    ...(gateway === null && typeof first === 'string'
+      ? []
+      : [`openssl rand -hex 32 > ${join(out, 'credentials/token')}`]),
     `docker build --tag ${image} ${out}`,
     ...(sizedFor !== null && typeof first === 'string' ? labelSteps(deployment) : []),
     ...(sizedFor === null
@@ -350,7 +368,7 @@ function report(
       ...field('Fixed', [`\`optimize apply\` cannot change it, because ${first}`], columns),
     );
   }
-  const spread = typeof first === 'string' ? undefined : first.release.spread;
+  const spread = typeof first === 'string' || sizedFor === null ? undefined : first.release.spread;
   if (spread !== undefined) {
     const text = `planned for ${counted(spread.machines, 'host')} in ${counted(spread.zones, 'zone')}; with fewer, pods may stay pending`;
     lines.push(...field('Placement', [text], columns));

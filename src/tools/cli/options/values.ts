@@ -6,6 +6,8 @@
 import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { all, err, map, mapErr, ok, type Result } from '../../../base/result.ts';
 import type { ExternalFunctions } from '../../../engine/exec/functions.ts';
+import { parseAddress } from '../../../service/wire/peers.ts';
+import type { Address } from '../../../service/wire/stream.ts';
 import { readFunctions } from '../../api/external-functions.ts';
 import { candidateFiles, exists } from '../input/files.ts';
 import { commandMessages } from '../messages.ts';
@@ -123,4 +125,9 @@ export function badValue(
   expected: string,
 ): Result<never, readonly Diagnostic[]> {
   return err([commandMessages.report('CF0005', undefined, { flag, text, expected })]);
+}
+
+export function readAddress(flag: string, text: string): Parsed<Address> {
+  const address = parseAddress(text);
+  return address === null ? badValue(flag, text, 'HOST:PORT') : ok(address);
 }

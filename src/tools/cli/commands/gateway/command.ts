@@ -8,7 +8,7 @@ import { absentAmong, probesReachAll } from '../../../../service/gateway/readine
 import { callerNamePattern, tokenOf } from '../../../../service/gateway/tokens.ts';
 import { newLogger } from '../../../../service/runtime/logger.ts';
 import { systemClock } from '../../../../service/wire/event-loop.ts';
-import { type Peers, parseAddress, parsePeers } from '../../../../service/wire/peers.ts';
+import { type Peers, parsePeers } from '../../../../service/wire/peers.ts';
 import { printAddress } from '../../../../service/wire/stream.ts';
 import { missingFunctions } from '../../../api/external-functions.ts';
 import type { Context } from '../../context.ts';
@@ -19,13 +19,13 @@ import { readWithTypes } from '../../input/read-program.ts';
 import { commandMessages } from '../../messages.ts';
 import {
   allParsed,
-  badValue,
+  readAddress,
   readFunctionsFlag,
   readInteger,
   readSettings,
 } from '../../options/values.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
-import { cannotStart, checkToken, type Serving, serve } from './serve.ts';
+import { cannotStart, readToken, type Serving, serve } from './serve.ts';
 
 interface GatewayFlags {
   readonly peers: string;
@@ -102,9 +102,8 @@ async function readServing(
     const help = ['`optimize credentials PLAN --out DIR` writes DIR/clients/gateway-0'];
     return err(cannotStart('it needs either --credentials or --insecure', help));
   }
-  const address = parseAddress(flags.listen);
   const parsed = allParsed({
-    listen: address === null ? badValue('--listen', flags.listen, 'HOST:PORT') : ok(address),
+    listen: readAddress('--listen', flags.listen),
     seconds: readInteger('--timeout', flags.timeout, 1, 3600),
     set: readSettings(flags.set),
     functions: await readFunctionsFlag(flags.functions),
@@ -141,17 +140,6 @@ async function readAllPeers(file: string): Promise<Peers> {
   const text = await readText(file);
   const peers = text.kind === 'ok' ? parsePeers(text.value.source.text, []) : text;
   return peers.kind === 'ok' ? peers.value : new Map();
-}
-
-async function readToken(file: string | undefined): Promise<Result<string, Failure>> {
-  if (file !== undefined) {
-    const text = await readText(file);
-    return text.kind === 'err' ? text : checkToken(text.value.source.text, file);
-  }
-  const { COMPART_TOKEN: token } = process.env;
-  if (token !== undefined) return checkToken(token, 'COMPART_TOKEN');
-  const help = ['set COMPART_TOKEN or use --token-file; `openssl rand -hex 32` makes a token'];
-  return err(cannotStart('it has no bearer token', help));
 }
 
 async function readTls(folder: string | undefined): Promise<Result<Pick<Serving, 'tls'>, Failure>> {

@@ -14,6 +14,7 @@ import {
 import { type Address, printAddress } from '../../../../service/wire/stream.ts';
 import { EXIT } from '../../exit-status.ts';
 import { type Failure, inputError } from '../../failure.ts';
+import { readText } from '../../input/files.ts';
 import { commandMessages } from '../../messages.ts';
 
 export interface Serving extends Omit<GatewayOptions, 'client' | 'filesMax' | 'name'> {
@@ -51,6 +52,18 @@ export function cannotListen(address: Address, reason: string): Failure {
   const problem = reason === 'EADDRINUSE' ? 'is taken by another process' : 'cannot be used';
   const failure = cannotStart(`${printAddress(address)} ${problem} (${reason})`);
   return { ...failure, status: EXIT.environment };
+}
+
+/** Without a file, the token is that of the environment. */
+export async function readToken(file: string | undefined): Promise<Result<string, Failure>> {
+  if (file !== undefined) {
+    const text = await readText(file);
+    return text.kind === 'err' ? text : checkToken(text.value.source.text, file);
+  }
+  const { COMPART_TOKEN: token } = process.env;
+  if (token !== undefined) return checkToken(token, 'COMPART_TOKEN');
+  const help = ['set COMPART_TOKEN or use --token-file; `openssl rand -hex 32` makes a token'];
+  return err(cannotStart('it has no bearer token', help));
 }
 
 /** Trims a token and checks that an HTTP header can carry it. `origin` appears in the error. */

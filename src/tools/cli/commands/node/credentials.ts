@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { counted } from '../../../../base/counted.ts';
 import { ok } from '../../../../base/result.ts';
 import { memberCount, type Topology, wireTopology } from '../../../../engine/exec/topology.ts';
-import { clientRoles, isReplicated } from '../../../../language/ir/schema.ts';
+import { clientRoles } from '../../../../language/ir/schema.ts';
 import { Authority, defaultClients, operatorIds } from '../../../../service/runtime/authority.ts';
 import type { ClientRange } from '../../../../service/wire/identity.ts';
 import { namedHosts } from '../../../../service/wire/named-hosts.ts';
@@ -92,7 +92,8 @@ function readIdentities(
   const identities = new Map(defaultClients(topology, clients));
   if (texts.length > 0) identities.delete('client');
   const { program } = topology;
-  if (isReplicated(program.written ?? program)) identities.set('admin', [operatorIds]);
+  const mayBeManaged = program.written?.roles.some(({ log, sequential }) => log || sequential);
+  if (mayBeManaged) identities.set('admin', [operatorIds]);
   const roles = clientRoles(program).map(({ name }) => name);
   const given = new Set<string>();
   for (const text of texts) {

@@ -39,7 +39,7 @@ export async function runCommand(
   const { terminal } = context;
   const options = await readRunFlags(flags);
   if (options.kind === 'err') return reportFailure(terminal, options.error, flags.json);
-  const prepared = await prepareApart(context, file, flags);
+  const prepared = await prepareApart(context, file, flags, 'run');
   if (typeof prepared === 'number') return prepared;
   const { deployment } = options.value;
   const { origin, places, folder, first, colocation, binary, http } = prepared;

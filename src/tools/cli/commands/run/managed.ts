@@ -15,7 +15,9 @@ import { LocalPlatform } from '../../../../service/manage/local-platform.ts';
 import { Refusal, type Target, withGroups } from '../../../../service/manage/release.ts';
 import { requireSameProgram } from '../../../../service/manage/upgrade.ts';
 import { Authority, defaultClients, operatorIds } from '../../../../service/runtime/authority.ts';
+import { withGroupLabel } from '../../../../service/runtime/control.ts';
 import { lockFolder } from '../../../../service/runtime/folder-lock.ts';
+import { makeFolder } from '../../../../service/runtime/make-folder.ts';
 import { replaceFile } from '../../../../service/runtime/replace-file.ts';
 import type { DeploymentOptions } from '../../../../service/runtime/supervisor/deployment-options.ts';
 import type { StartProblem } from '../../../../service/runtime/supervisor/state.ts';
@@ -53,6 +55,7 @@ export class ManagedRun implements Running {
     this.#options = options;
     this.credentialsFolder = join(options.folder, 'credentials');
     this.#platform = new LocalPlatform(options);
+    makeFolder(options.folder, 0o700);
     this.#unlock = lockFolder(options.folder);
   }
 
@@ -100,10 +103,7 @@ export class ManagedRun implements Running {
   /** Each series has the labels `group` and `node`. */
   async metrics(): ReturnType<Supervisor['metrics']> {
     const labelled = this.#groups().map(async ([group, supervisor]) =>
-      (await supervisor.metrics()).map((metric) => ({
-        ...metric,
-        values: metric.values.map((each) => ({ ...each, labels: { ...each.labels, group } })),
-      })),
+      withGroupLabel(await supervisor.metrics(), group),
     );
     return (await Promise.all(labelled)).flat();
   }
@@ -121,6 +121,10 @@ export class ManagedRun implements Running {
 
   async #start(): Promise<void> {
     const { first, autoscaling, isSecure, functions, onEvent, folder, startMs } = this.#options;
+    // A folder of an earlier format is refused before anything is added to it.
+    await this.#platform.load().catch(({ message }) => {
+      throw new Error(`${folder} cannot be used: ${message}`);
+    });
     if (isSecure) await this.#issueCredentials();
     await this.#platform.open(first);
     if (this.#isStopping) return;

@@ -1,6 +1,6 @@
 /**
- * Runs `prepare.ts` in a short-lived process. A supervisor would otherwise keep TypeScript, Z3 and the
- * optimizer in its memory for as long as the service runs.
+ * Runs the `prepare.ts` of `run` or `node` in a short-lived process. A supervisor or a host would
+ * otherwise keep TypeScript, Z3 and the optimizer in its memory for as long as the service runs.
  */
 
 import { fork } from 'node:child_process';
@@ -12,10 +12,16 @@ import { printError } from '../../failure.ts';
 import { planningWords } from '../../options/planning.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
 import { type Stream, styleOf } from '../../terminal/terminal.ts';
+import type { HostSettings, NodeFlags } from '../node/prepare.ts';
 import type { RunFlags } from './options.ts';
 import type { Prepared } from './prepare.ts';
 
 const PREPARE_FLAG = '--compart-prepare';
+
+interface Jobs {
+  readonly run: { readonly flags: RunFlags; readonly result: Prepared };
+  readonly node: { readonly flags: NodeFlags; readonly result: HostSettings };
+}
 
 /** The child writes through the terminal of its parent. */
 type StreamTraits = Omit<Stream, 'write' | 'style'> & { readonly hasColor: boolean };
@@ -23,20 +29,22 @@ type StreamTraits = Omit<Stream, 'write' | 'style'> & { readonly hasColor: boole
 interface Request extends Omit<Context, 'terminal'> {
   readonly streams: Readonly<Record<'out' | 'err', StreamTraits>>;
   readonly file: string;
-  readonly flags: RunFlags;
+  readonly job: keyof Jobs;
+  readonly flags: Jobs[keyof Jobs]['flags'];
 }
 
 type Reply =
   | { readonly kind: 'out' | 'err'; readonly text: string }
-  | { readonly kind: 'done'; readonly result: Prepared | ExitStatus }
+  | { readonly kind: 'done'; readonly result: Jobs[keyof Jobs]['result'] | ExitStatus }
   | { readonly kind: 'thrown'; readonly thrown: unknown };
 
 /** Behaves like `prepare`, and settles only once the process is gone. */
-export async function prepareApart(
+export async function prepareApart<Job extends keyof Jobs>(
   { terminal, ...context }: Context,
   file: string,
-  flags: RunFlags,
-): Promise<Prepared | ExitStatus> {
+  flags: Jobs[Job]['flags'],
+  job: Job,
+): Promise<Jobs[Job]['result'] | ExitStatus> {
   const mayOptimize = planningWords(context.planning).length > 0;
   const child = fork(fileURLToPath(import.meta.url), [PREPARE_FLAG], {
     serialization: 'advanced',
@@ -50,7 +58,7 @@ export async function prepareApart(
     else replies.push(reply);
   });
   const streams = { out: traitsOf(terminal.out), err: traitsOf(terminal.err) };
-  child.send({ ...context, streams, file, flags } satisfies Request);
+  child.send({ ...context, streams, file, flags, job } satisfies Request);
   const how = await new Promise((resolve) => {
     child.on('error', resolve).on('close', (code, signal) => resolve(signal ?? `status ${code}`));
   });
@@ -59,7 +67,11 @@ export async function prepareApart(
   if (stop.isRequested()) return stop.status();
   if (last?.kind === 'done') return last.result;
   if (last?.kind === 'thrown') throw last.thrown;
-  printError(terminal, `the process that compiles ${file} has died (${how})`, flags.json);
+  printError(
+    terminal,
+    `the process that compiles ${file} has died (${how})`,
+    'json' in flags && flags.json,
+  );
   return EXIT.environment;
 }
 
@@ -67,7 +79,7 @@ function traitsOf({ columns, isTerminal, unicode, style }: Stream): StreamTraits
   return { columns, isTerminal, unicode, hasColor: style.error('x') !== 'x' };
 }
 
-async function serve({ streams, file, flags, ...context }: Request): Promise<Reply> {
+async function serve({ streams, file, flags, job, ...context }: Request): Promise<Reply> {
   const streamOf = (kind: 'out' | 'err'): Stream => ({
     ...streams[kind],
     style: styleOf(streams[kind].hasColor),
@@ -75,8 +87,10 @@ async function serve({ streams, file, flags, ...context }: Request): Promise<Rep
   });
   const terminal = { out: streamOf('out'), err: streamOf('err'), clock: () => performance.now() };
   try {
-    const { prepare } = await import('./prepare.ts');
-    return { kind: 'done', result: await prepare({ ...context, terminal }, file, flags) };
+    const { prepare } = await (job === 'run'
+      ? import('./prepare.ts')
+      : import('../node/prepare.ts'));
+    return { kind: 'done', result: await prepare({ ...context, terminal }, file, flags as never) };
   } catch (thrown) {
     return { kind: 'thrown', thrown };
   }

@@ -8,8 +8,7 @@ import type { ClausePlaces } from '../../../../engine/exec/fault.ts';
 import type { Program } from '../../../../language/ir/program.ts';
 import { isReplicated } from '../../../../language/ir/schema.ts';
 import { machinesOf } from '../../../../language/ir/size.ts';
-import { recordsIn } from '../../../../service/manage/local-platform.ts';
-import { Refusal, type Target } from '../../../../service/manage/release.ts';
+import type { Target } from '../../../../service/manage/release.ts';
 import type { Colocation } from '../../../../service/runtime/supervisor/colocation.ts';
 import type { Lineage } from '../../../../service/runtime/volume.ts';
 import { findBorrowedIds } from '../../../api/borrowed-ids.ts';
@@ -66,11 +65,6 @@ export async function prepare(
   const binary = engine === 'node' ? null : await obtainEngine(context, program, functionsFile);
   if (binary?.kind === 'err') return reportFailure(terminal, binary.error, flags.json);
   const folder = options.value.folder ?? freshFolder(program.name);
-  const outdated = whyOutdated(folder);
-  if (outdated !== null) {
-    printError(terminal, `${folder} cannot be used: ${outdated}`, flags.json);
-    return EXIT.environment;
-  }
   const first = whyRunFixed(flags, folder) ?? (await targetOf(read.value));
   if (typeof first === 'string' && existsSync(join(folder, 'groups'))) {
     const problem = `${folder} holds a managed deployment. This one is fixed, because ${first}`;
@@ -96,16 +90,6 @@ export async function prepare(
     binary: binary?.value ?? null,
     http: http?.value ?? null,
   };
-}
-
-/** This check comes before anything is written to the folder. */
-function whyOutdated(folder: string): string | null {
-  try {
-    recordsIn(folder);
-  } catch (thrown) {
-    if (thrown instanceof Refusal) return thrown.message;
-  }
-  return null;
 }
 
 /** A trial without a folder needs no controller, and so starts sooner. */
