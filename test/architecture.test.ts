@@ -81,6 +81,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
  */
 const runtimeEdge = [
   'src/service/runtime/host-process.ts',
+  'src/service/wire/event-loop.ts',
   'src/service/wire/sockets.ts',
   'src/service/measure/load-process.ts',
 ];

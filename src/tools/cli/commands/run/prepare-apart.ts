@@ -87,10 +87,13 @@ async function serve({ streams, file, flags, job, ...context }: Request): Promis
   });
   const terminal = { out: streamOf('out'), err: streamOf('err'), clock: () => performance.now() };
   try {
-    const { prepare } = await (job === 'run'
-      ? import('./prepare.ts')
-      : import('../node/prepare.ts'));
-    return { kind: 'done', result: await prepare({ ...context, terminal }, file, flags as never) };
+    const within = { ...context, terminal };
+    if (job === 'run') {
+      const { prepare } = await import('./prepare.ts');
+      return { kind: 'done', result: await prepare(within, file, flags as RunFlags) };
+    }
+    const { prepare } = await import('../node/prepare.ts');
+    return { kind: 'done', result: await prepare(within, file, flags as NodeFlags) };
   } catch (thrown) {
     return { kind: 'thrown', thrown };
   }
