@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { engineCache } from '../../../src/tools/cli/input/dfir-engine.ts';
 import { integration } from '../../support/tiers.ts';
 import { Clients, intact, lightLoad } from './support/clients.ts';
-import { follow, startWithPlan, writeStore } from './support/guide.ts';
+import { follow, startWithPlan } from './support/guide.ts';
 import type { Sandbox } from './support/sandbox.ts';
 
 const adder = `
@@ -62,31 +62,6 @@ describe('the operations guide on Docker Compose', integration, () => {
       echo secret >local/credentials/token
       docker build --tag paxos:1 local
       docker compose --project-directory local up --wait`);
-
-  test('a managed store changes inside its hosts, and gets more from a larger plan', async () => {
-    await writeStore(sandbox);
-    expect(await follow(sandbox, 'compose')).toMatch(/runs in 2 groups.*"v":"hello"/s);
-    const token = 'local/credentials/token';
-    const clients = new Clients(sandbox, 'http://127.0.0.1:8081', token, lightLoad);
-    await clients.progress(100);
-    await compose('kill store-host-0 store-controller');
-    await clients.progress(100);
-    await compose('up --wait');
-    expect(await sandbox.run('local/admin.sh status')).toContain('[healthy]');
-    expect((await compose('ps --services')).trim().split('\n')).toHaveLength(4);
-
-    await sandbox.run('npx optimize store.ir --tolerate 2 --machines 5 --out five.json');
-    const apply = () => sandbox.run('local/admin.sh apply - < five.json');
-    await expect(apply()).rejects.toThrow(/needs 5 hosts. This deployment has 3/);
-    await sandbox.run(`npx optimize emit five.json --format compose --image store:2 --out local
-      npx optimize credentials five.json --out local/credentials
-      docker build --tag store:2 local`);
-    await compose('up --wait');
-    expect(await apply()).toContain('[ok] Applied');
-    await compose('kill store-host-0 store-host-4');
-    await clients.progress(100);
-    expect(await clients.finish()).toMatchObject(intact);
-  });
 
   test('serves while a member of each role is killed', async () => {
     await deployFixed();

@@ -1,8 +1,8 @@
-/** Runs the runbook's commands for a managed deployment on a real Kubernetes cluster. */
+/** Runs the runbook's commands for a managed deployment on a real Kubernetes cluster, and with Compose. */
 
 import { expect, onTestFinished, test } from 'vitest';
 import { integration } from '../../support/tiers.ts';
-import { Clients, intact } from './support/clients.ts';
+import { Clients, intact, lightLoad } from './support/clients.ts';
 import { follow, startWithStore } from './support/guide.ts';
 import { type Sandbox, scriptsFolder } from './support/sandbox.ts';
 
@@ -29,15 +29,23 @@ async function operate(sandbox: Sandbox): Promise<void> {
     pauseMs: 500,
   });
   await clients.progress(30);
-  // The groups of a program share hosts. Those of this plan need three machines each.
   const sets = async () =>
     (await sandbox.run('kubectl -n store get statefulsets -o name')).match(/store-.*/g);
-  const shared = await sandbox.run('cluster/admin.sh apply - --groups 2 < store.ir');
-  expect(shared).toContain('runs in 2 groups');
-  expect(await sets()).toEqual(['store-controller', 'store-host']);
-  await sandbox.run('cluster/admin.sh apply - < small.json');
   expect(await follow(sandbox, 'managed-resize')).toContain('runs in 2 groups');
-  expect(await sets()).toEqual(['store-controller', 'store-g4-store', 'store-host']);
+  expect(await sets()).toEqual(['store-controller', 'store-host']);
+  // Each node of this plan needs a machine to itself.
+  const apart = await sandbox.run(`npx optimize store.ir --machines 5 --no-partition --out five.json
+    cluster/admin.sh apply - --replace g2 --replace g3 < five.json`);
+  expect(apart).toContain('runs in 1 group');
+  expect(await sets()).toEqual([
+    'store-controller',
+    'store-g4-batcher',
+    'store-g4-store',
+    'store-host',
+  ]);
+  expect(await follow(sandbox, 'managed-resize')).toContain('runs in 2 groups');
+  await sandbox.run(`kubectl -n store rollout restart statefulset/store-host
+    kubectl -n store rollout status statefulset/store-host`);
   await sandbox.run(`kubectl -n store rollout restart statefulset/store-controller
     kubectl -n store rollout status statefulset/store-controller`);
   expect(await follow(sandbox, 'managed-repair')).toContain('[ok] Applied');
@@ -55,9 +63,42 @@ async function operate(sandbox: Sandbox): Promise<void> {
   await sandbox.run(
     `until kubectl -n store logs store-controller-0 | grep 'the plan is now 1 group'; do sleep 3; done`,
   );
-  // The objects and volumes of the retired groups go away.
-  await sandbox.run(
-    `while kubectl -n store get statefulsets,pvc,secrets,services,configmaps -o name | grep 'store-g[123468]'; do sleep 1; done`,
-  );
+  // The objects and volumes of all groups but the directory and one other go away.
+  await sandbox.run(`groups() {
+      kubectl -n store get statefulsets,pvc,secrets,services,configmaps -o name | grep -oE 'store-g[0-9]+'
+    }
+    until [ $(groups | sort -u | wc -l) = 2 ]; do sleep 1; done
+    until [ $(kubectl -n store exec store-host-1 -- ls /data/node | grep -c '^g[0-9]') -le 2 ]; do sleep 1; done`);
   expect(await read()).toBe(before);
 }
+
+test('a store on Compose changes inside its hosts, and gets more from a larger plan', {
+  ...integration,
+  timeout: 1_500_000,
+}, async () => {
+  const sandbox = await startWithStore();
+  onTestFinished(() => sandbox.stop());
+  const compose = (command: string) =>
+    sandbox.run(`docker compose --project-directory local ${command}`);
+  expect(await follow(sandbox, 'compose')).toMatch(/runs in 2 groups.*"v":"hello"/s);
+  const token = 'local/credentials/token';
+  const clients = new Clients(sandbox, 'http://127.0.0.1:8081', token, lightLoad);
+  await clients.progress(100);
+  await compose('kill store-host-0 store-controller');
+  await clients.progress(100);
+  await compose('up --wait');
+  expect(await sandbox.run('local/admin.sh status')).toContain('[healthy]');
+  expect((await compose('ps --services')).trim().split('\n')).toHaveLength(4);
+
+  await sandbox.run('npx optimize store.ir --tolerate 2 --machines 5 --out five.json');
+  const apply = () => sandbox.run('local/admin.sh apply - < five.json');
+  await expect(apply()).rejects.toThrow(/needs 5 hosts. This deployment has 3/);
+  await sandbox.run(`npx optimize emit five.json --format compose --image store:2 --out local
+      npx optimize credentials five.json --out local/credentials
+      docker build --tag store:2 local`);
+  await compose('up --wait');
+  expect(await apply()).toContain('[ok] Applied');
+  await compose('kill store-host-0 store-host-4');
+  await clients.progress(100);
+  expect(await clients.finish()).toMatchObject(intact);
+});

@@ -31,17 +31,13 @@ export function startWithPlan(): Promise<Sandbox> {
 
 /** Likewise, with the runbook's `store.ir` in place of a plan. */
 export function startWithStore(): Promise<Sandbox> {
-  return startSandbox(async (sandbox) => {
-    await sandbox.run(`${substitutes['npm ci && npm run build']}`);
-    await writeStore(sandbox);
-  });
-}
-
-export async function writeStore(sandbox: Sandbox): Promise<void> {
   const store = codeBlocks('docs/guides/run-a-service.md').find(
     ({ info }) => info[1] === 'store.ir',
   );
-  await sandbox.run(`cat >store.ir <<'END'\n${store?.text}END`);
+  const build = substitutes['npm ci && npm run build'];
+  return startSandbox((sandbox) =>
+    sandbox.run(`${build}\ncat >store.ir <<'END'\n${store?.text}END`),
+  );
 }
 
 async function startSandbox(prepare: (sandbox: Sandbox) => Promise<unknown>): Promise<Sandbox> {
