@@ -1,4 +1,4 @@
-/** Runs the commands of docs/guides/deploy.md on a real Docker engine. */
+/** Runs emitted deployments on a real Docker engine. */
 
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, writeFileSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { engineCache } from '../../../src/tools/cli/input/dfir-engine.ts';
 import { integration } from '../../support/tiers.ts';
 import { Clients, intact, lightLoad } from './support/clients.ts';
-import { follow, startWithPlan } from './support/guide.ts';
+import { startWithPlan } from './support/guide.ts';
 import type { Sandbox } from './support/sandbox.ts';
 
 const adder = `
@@ -41,7 +41,7 @@ impl crate::functions::Externs for crate::functions::Implementation {
 }
 `;
 
-describe('the operations guide on Docker Compose', integration, () => {
+describe('deployments on Docker Compose', integration, () => {
   let sandbox: Sandbox;
   beforeAll(async () => {
     sandbox = await startWithPlan();

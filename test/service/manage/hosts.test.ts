@@ -109,6 +109,15 @@ test('a host obeys only its controller, and starts again without it', async () =
   await cluster.untilReady(0);
   expect(await cluster.take(0)).toBe(2);
 
+  const { host } = cluster.contactOf(0);
+  const flags = [
+    '--credentials=credentials/nodes/counters',
+    `--listen=${host}:1`,
+    `--metrics=${host}:2`,
+  ];
+  const fixed = await run('host', '--folder=host-0/g2/data', ...flags);
+  expect([fixed.status, fixed.err]).toEqual([4, expect.stringContaining('--fixed')]);
+
   // A controller without its records takes the deployment for a new one.
   renameSync('controller', 'lost');
   const forgetful = await cluster.startController();

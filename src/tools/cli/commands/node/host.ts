@@ -1,12 +1,14 @@
 /** `optimize host`: a host of a managed deployment in containers, which a controller directs. */
 
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { ok } from '../../../../base/result.ts';
 import { lockFolder } from '../../../../service/runtime/folder-lock.ts';
 import { newLogger } from '../../../../service/runtime/logger.ts';
 import { makeFolder } from '../../../../service/runtime/make-folder.ts';
 import { metricsServer } from '../../../../service/runtime/metrics.ts';
 import { portFailure } from '../../../../service/runtime/serve-node.ts';
-import { systemClock } from '../../../../service/wire/event-loop.ts';
+import { VOLUME_FILE } from '../../../../service/runtime/volume.ts';
 import { controlServer } from '../../../../service/wire/host-control.ts';
 import { type Credentials, readCredentials } from '../../../../service/wire/identity.ts';
 import { parseAddress } from '../../../../service/wire/peers.ts';
@@ -42,6 +44,7 @@ export async function hostCommand(context: Context, flags: HostFlags): Promise<E
   }
   try {
     makeFolder(flags.folder, 0o700);
+    requireNoFixedData(flags.folder);
     process.on('exit', lockFolder(flags.folder));
   } catch (thrown) {
     printError(terminal, `${flags.folder} cannot be used: ${describeSystemError(thrown)}`, false);
@@ -69,4 +72,11 @@ export async function hostCommand(context: Context, flags: HostFlags): Promise<E
   await stop.requested;
   await host.stop();
   process.exit(EXIT.yes);
+}
+
+/** The service would otherwise start empty, beside its data. */
+function requireNoFixedData(folder: string): void {
+  const places = ['.', ...readdirSync(folder)];
+  if (!places.some((place) => existsSync(join(folder, place, VOLUME_FILE)))) return;
+  throw new Error('it holds a fixed deployment. Emit that with --fixed, or use a new volume');
 }
