@@ -6,7 +6,7 @@ import type { ServiceDesign } from '../ir/design.ts';
 import { int } from '../ir/expression.ts';
 import { INT, type Type } from '../ir/type.ts';
 import type { Expansion, Module } from './expansion.ts';
-import { addLog, type CommandLog, type CommandLogOptions } from './ports.ts';
+import { addGroupCount, addLog, type CommandLog, type CommandLogOptions } from './ports.ts';
 import { copyName, namesOf } from './rows.ts';
 import { relationOf, rowOf } from './state.ts';
 
@@ -50,6 +50,7 @@ export function addBatchedLog(
   const group = addLog(expansion, log, { role, payload, isQualified });
   const batchersMin = group.tolerated + 1;
   const batchers = expansion.addParameter(camelCase(role, 'batchers'), batchersMin);
+  const groups = options.hasGroups ? addGroupCount(expansion, role) : null;
   const { leader, ...logPorts } = group.hostPorts;
   const name = expansion.instantiate(template, {
     existing: {
@@ -97,6 +98,7 @@ export function addBatchedLog(
     log: group,
     front: parts.batcher,
     frontMin: batchersMin,
+    groups,
     hostPorts: {
       ...shared,
       ...(leader !== undefined && { leader }),

@@ -104,6 +104,8 @@ export interface CommandLog {
    * Null if each member may be the only one that can propose.
    */
   readonly frontMin: number | null;
+  /** The parameter that holds the number of groups, or null if there is one. */
+  readonly groups: string | null;
   /** The names that the replica must use, by its own names. */
   readonly hostPorts: Readonly<Record<string, string>>;
   /** Relations of the host that the replica must save with the role's state. */
@@ -116,13 +118,19 @@ export interface CommandLogOptions {
   /** The channels that bring commands, in the order of `layout`. */
   readonly inputs: readonly Channel[];
   readonly isQualified: boolean;
+  readonly hasGroups: boolean;
+}
+
+/** Declares the number of a role's groups, which extraction chooses. */
+export function addGroupCount(expansion: Expansion, role: string): string {
+  return expansion.addParameter(camelCase(role, 'groups'), 2);
 }
 
 /** Adds a log whose entry role proposes each input as a command. */
 export function addDirectLog(
   expansion: Expansion,
   role: string,
-  { log, layout, inputs, isQualified }: CommandLogOptions,
+  { log, layout, inputs, isQualified, hasGroups }: CommandLogOptions,
 ): CommandLog {
   const group = addLog(expansion, log, { role, payload: layout.type, isQualified });
   for (const [index, { name, columns }] of inputs.entries()) {
@@ -130,5 +138,7 @@ export function addDirectLog(
     const proposal = now(group.propose, [layout.pack(index, args)], [holds(name, args)]);
     expansion.addClauses(group.entry, [proposal], name);
   }
-  return { log: group, front: group.entry, frontMin: null, hostPorts: group.hostPorts, state: [] };
+  const groups = hasGroups ? addGroupCount(expansion, role) : null;
+  const { entry: front, hostPorts } = group;
+  return { log: group, front, frontMin: null, groups, hostPorts, state: [] };
 }

@@ -7,7 +7,7 @@
  */
 
 import { defined } from '../../base/assert.ts';
-import { camelCase, claimName } from '../../base/unused-name.ts';
+import { claimName } from '../../base/unused-name.ts';
 import { isOperator } from '../ir/buckets.ts';
 import { binary, call, holds, is, lacks, now, send, unreliable } from '../ir/build.ts';
 import type { Clause } from '../ir/clause.ts';
@@ -91,7 +91,7 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     return { channel, relation };
   });
 
-  const ordering = { log, layout, inputs, isQualified };
+  const ordering = { log, layout, inputs, isQualified, hasGroups: options.hasGroups };
   const names = { commands: commands.map(({ relation }) => relation), state: namesOf(state) };
   const group =
     batching === null
@@ -156,9 +156,8 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     serving: replica('serving'),
     restore: replica('restore'),
   });
-  if (options.hasGroups) {
-    const { front } = group;
-    const groups = expansion.addParameter(camelCase(role, 'groups'), 2);
+  const { front, groups } = group;
+  if (groups !== null) {
     expansion.families.push({ role, roles: [front, ...group.log.roles], front, groups });
   }
   const ofLog = { entry: group.log.entry, leader: group.log.name('leader') };

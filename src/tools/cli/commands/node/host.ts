@@ -9,6 +9,7 @@ import { makeFolder } from '../../../../service/runtime/make-folder.ts';
 import { metricsServer } from '../../../../service/runtime/metrics.ts';
 import { portFailure } from '../../../../service/runtime/serve-node.ts';
 import { VOLUME_FILE } from '../../../../service/runtime/volume.ts';
+import { systemClock } from '../../../../service/wire/event-loop.ts';
 import { controlServer } from '../../../../service/wire/host-control.ts';
 import { type Credentials, readCredentials } from '../../../../service/wire/identity.ts';
 import { parseAddress } from '../../../../service/wire/peers.ts';
