@@ -178,9 +178,7 @@ export const processCommands: readonly CommandSpec[] = [
       ...runtimeFlags.filter((flag) => flag !== 'insecure'),
       'functions',
     ],
-    examples: [
-      'optimize host --folder data --credentials keys --listen 0.0.0.0:6999 --metrics 0.0.0.0:9000',
-    ],
+    examples: ['optimize host --folder data --credentials tls --listen a:6999 --metrics a:9000'],
     load: async () => (await import('../commands/node/host.ts')).hostCommand,
   },
   {
