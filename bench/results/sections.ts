@@ -22,20 +22,12 @@ const tables: Readonly<Record<string, Section['compute']>> = {
       'System',
       'Processes',
       'Requests/s',
+      'Requests/s, 16 connections',
       'Latency in ms',
-      'Idle MB',
-      'Runs',
-    ]),
-  hosts: () =>
-    experimentTable('hosts', [
-      'System',
-      'Processes',
-      'Requests/s',
       'Idle MB',
       'Idle cores',
       'Runs',
     ]),
-  peers: () => experimentTable('peers per system', ['System', 'Commands per CPU second']),
   references: () =>
     comparisonTable(
       ['expansion', 'groups', 'unreplicated', 'class'],
