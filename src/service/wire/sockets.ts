@@ -124,25 +124,27 @@ export interface SocketHandle {
   readonly close: () => void;
 }
 
+interface BoundHandle extends SocketHandle {
+  /** Fills in the address. Returns 0, or the negative code of a system error. */
+  readonly getsockname: (address: { port: number }) => number;
+}
+
 export interface SharedSocket extends Listener {
   readonly handle: SocketHandle;
 }
 
 /** Binds a socket from which only child processes accept. The result is that of `listenAt`. */
-export async function bindShared(
-  host: string,
-  port: number,
-): Promise<Result<SharedSocket, string>> {
-  // A handle alone would report a taken port only once it listens.
-  const trial = createServer();
-  const bound = await bind(trial, { kind: 'tcp', host, port });
-  if (bound.kind === 'err') return bound;
-  const { port: free } = trial.address() as AddressInfo;
-  trial.close();
+export function bindShared(host: string, port: number): Result<SharedSocket, string> {
   // Every public server accepts connections itself. `node:cluster` uses this function too.
-  const handle: SocketHandle | number = Reflect.get(net, '_createServerHandle')(host, free, 4);
+  const handle: BoundHandle | number = Reflect.get(net, '_createServerHandle')(host, port, 4);
   if (typeof handle === 'number') return err(getSystemErrorName(handle));
-  return ok({ address: bound.value.address, handle, close: () => handle.close() });
+  // A taken port shows only now. A trial server would reset the clients that already retry.
+  const bound = { port };
+  const status = handle.getsockname(bound);
+  const close = (): void => handle.close();
+  if (status === 0) return ok({ address: { kind: 'tcp', host, port: bound.port }, handle, close });
+  close();
+  return err(getSystemErrorName(status));
 }
 
 function secureServer(credentials: Credentials, options: ListenOptions, accept: Accept): Server {

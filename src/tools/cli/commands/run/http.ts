@@ -81,7 +81,7 @@ export async function startHttp(
   const most = Math.max(1, Math.min(...ranges.map(({ count }) => Math.floor(count / idsMin))));
   const logFile = join(folder, 'logs', 'gateway.log');
   const shared = deployment.sharedHosts.slice(0, most);
-  const socket = await bindShared(listen.host, port);
+  const socket = bindShared(listen.host, port);
   if (socket.kind === 'err') return err(cannotListen(listen, socket.error));
   const pool = new GatewayPool({
     ...{ service, token, isProbed, functionsFile, logFile, deployment },
