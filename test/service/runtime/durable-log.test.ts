@@ -100,6 +100,25 @@ test('the checksum matches the test vectors of RFC 3720, B.4', () => {
   expect(crc32c(viewOf(Buffer.from('abc123456789d')), 3, 12)).toBe(0xe3069283);
 });
 
+test('small and large records follow each other across the reserves of a file', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'log-test-'));
+  const disk = folderDisk(folder);
+  const writer = new Writer(disk, 'group', 1 << 30);
+  for (let at = 0; at < 100; at++) {
+    writer.tick([`${at}`.padEnd(at % 20 === 9 ? 100_000 : 9_000)]);
+    await writer.idle();
+    await new Promise((resolve) => setTimeout(resolve, 2));
+  }
+  const name = 'log-0000000000000000';
+  const afterCrash = disk.read(name);
+  writer.log.close();
+  expect(disk.read(name).equals(afterCrash.subarray(0, disk.read(name).length))).toBe(true);
+  for (const bytes of [afterCrash, disk.read(name)]) {
+    const recovered = new Writer(memoryDisk(new Map([[name, bytes]])), 'group');
+    expect([recovered.image.size, recovered.truncated]).toEqual([100, null]);
+  }
+});
+
 describe.each(['none', 'group', 'each'] as const)('durability %s', (durability) => {
   test('recovers what was written and continues from there', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'log-test-'));
@@ -255,18 +274,23 @@ describe('a damaged log', () => {
   const diskWith = (bytes: Buffer): MemoryDisk =>
     memoryDisk(new Map([['log-0000000000000000', bytes]]));
 
-  test('one flipped bit anywhere is reported with its offset and a remedy', async () => {
-    const good = await written();
-    for (let at = 0; at < good.length; at++) {
-      const bytes = Buffer.from(good);
-      bytes[at] = (bytes[at] ?? 0) ^ 4;
-      const error = openError(diskWith(bytes));
-      // A flip in the length of the last record must not pass for a torn write.
-      if (error === 'opened') throw new Error(`a flip at byte ${at} was not detected`);
-      expect(error).toContain('disk/log-0000000000000000');
-      expect(error).toMatch(/at byte \d+.*leave this node stopped|belongs to/);
-    }
-  });
+  const reserve = Buffer.alloc(2048);
+
+  test.each([0, reserve.length])(
+    'one flipped bit anywhere is reported, before %i zeros',
+    async (zeros) => {
+      const good = await written();
+      for (let at = 0; at < good.length; at++) {
+        const bytes = Buffer.concat([good], good.length + zeros);
+        bytes[at] = (bytes[at] ?? 0) ^ 4;
+        const error = openError(diskWith(bytes));
+        // A flip in the length of the last record must not pass for a torn write.
+        if (error === 'opened') throw new Error(`a flip at byte ${at} was not detected`);
+        expect(error).toContain('disk/log-0000000000000000');
+        expect(error).toMatch(/at byte \d+.*leave this node stopped|belongs to/);
+      }
+    },
+  );
 
   test('yields the earlier ticks when it is truncated anywhere', async () => {
     const good = await written();
@@ -300,6 +324,42 @@ describe('a damaged log', () => {
     const sector = await written(400);
     sector.fill(0, 512, 1024);
     expect(openError(diskWith(sector))).toContain('an intact record follows');
+  });
+
+  test('any sectors of a write into the reserve may be missing', async () => {
+    const good = Buffer.concat([await written(400), reserve]);
+    const read = (from: number, length: number): Buffer => good.subarray(from, from + length);
+    const { at: last = 0 } = [...scanRecords(read, LOG_MAGIC.length)].at(-1) ?? {};
+    const first = Math.floor(last / 512);
+    const sectors = Math.ceil((good.length - reserve.length) / 512) - first;
+    expect(sectors).toBeGreaterThan(3);
+    for (let missing = 0; missing < 2 ** sectors; missing++) {
+      const bytes = Buffer.from(good);
+      for (let at = 0; at < sectors; at++) {
+        const start = (first + at) * 512;
+        if (missing & (1 << at)) bytes.fill(0, Math.max(last, start), start + 512);
+      }
+      const { image, truncated } = new Writer(diskWith(bytes), 'each');
+      expect(image.size).toBe(missing === 0 ? 3 : 2);
+      expect(truncated === null).toBe(missing === 0 || missing === 2 ** sectors - 1);
+    }
+  });
+
+  test('the zeroed end of a log is no reserve if the next log starts later', async () => {
+    const good = await written();
+    const next = diskWith(good);
+    expect(openError(next)).toBe('opened');
+    const third = 'log-0000000000000003';
+    const withBoth = (bytes: Buffer): MemoryDisk =>
+      memoryDisk(
+        new Map([
+          ['log-0000000000000000', Buffer.concat([bytes, reserve])],
+          [third, next.read(third)],
+        ]),
+      );
+    expect(openError(withBoth(good))).toBe('opened');
+    const header = good.subarray(0, next.read(third).length);
+    expect(openError(withBoth(header))).toContain('the previous log ends at tick 0');
   });
 
   test('a file of another plan or node, or a missing file, is refused', async () => {

@@ -9,6 +9,7 @@ import {
   fdatasyncSync,
   fstatSync,
   fsyncSync,
+  ftruncateSync,
   openSync,
   readdirSync,
   readSync,
@@ -19,6 +20,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { performance } from 'node:perf_hooks';
 import { promisify } from 'node:util';
 import { makeFolder } from '../make-folder.ts';
 
@@ -45,7 +47,7 @@ export interface Disk {
   readonly changedAt: (file: string) => string;
   /**
    * Creates an empty file, replacing any file of that name. `isAlwaysSynced` announces a `sync` after
-   * every write, so that both can share a system call.
+   * every write, so that both can share a system call. A crash may leave zeros after its end.
    */
   readonly create: (file: string, isAlwaysSynced?: boolean) => DiskFile;
   /** Renames a file. The new name is durable on return. */
@@ -75,7 +77,7 @@ export function folderDisk(folder: string): Disk {
     read: (file, from = 0, length = Infinity) => readRange(join(folder, file), from, length),
     changedAt: (file) => `${statSync(join(folder, file), { bigint: true }).ctimeNs}`,
     create: (file, isAlwaysSynced = false) =>
-      createFile(join(folder, file), isAlwaysSynced && hasSyncedWrites),
+      new (isAlwaysSynced && hasSyncedWrites ? SyncedFile : PlainFile)(join(folder, file)),
     rename: (from, to) => {
       renameSync(join(folder, from), join(folder, to));
       syncFolder();
@@ -103,31 +105,115 @@ function readRange(path: string, from: number, length: number): Buffer {
 const writeAsync = promisify(write);
 const fdatasyncAsync = promisify(fdatasync);
 
-function createFile(path: string, writesThrough: boolean): DiskFile {
-  const { O_WRONLY, O_CREAT, O_TRUNC, O_DSYNC } = constants;
-  const handle = openSync(
-    path,
-    O_WRONLY | O_CREAT | O_TRUNC | (writesThrough ? O_DSYNC : 0),
-    0o600,
-  );
-  return {
-    append: async (bytes) => {
-      // A nearly full disk accepts some of the bytes and fails on the rest.
-      for (let at = 0; at < bytes.length; ) {
-        const { bytesWritten } = await writeAsync(handle, bytes, at, bytes.length - at);
-        at += bytesWritten;
-      }
-    },
-    sync: () => (writesThrough ? Promise.resolve() : fdatasyncAsync(handle)),
-    appendBlocking: (bytes) => {
-      for (let at = 0; at < bytes.length; ) at += writeSync(handle, bytes, at, bytes.length - at);
-    },
-    overwriteBlocking: (bytes) => {
-      for (let at = 0; at < bytes.length; ) {
-        at += writeSync(handle, bytes, at, bytes.length - at, at);
-      }
-    },
-    syncBlocking: () => fdatasyncSync(handle),
-    close: () => closeSync(handle),
-  };
+/** A small append that extends a synced file adds this many zeros, which later appends overwrite. */
+const reserveBytes = 256 << 10;
+const smallBytes = 16 << 10;
+
+/** A write may block its thread only if the previous one took less than this. */
+const fastWriteMs = 1;
+
+/** The time for which this thread's event loop had been idle at its last blocking write. */
+let spentIdleMs = 0;
+
+/**
+ * A hand-off to the thread pool costs more than a write to a fast disk. So a thread writes by itself if
+ * it has since been idle for as long as the write will take. A busy thread thus never waits for a disk.
+ */
+function mayBlock(expectedMs: number): boolean {
+  const idleMs = performance.nodeTiming.idleTime;
+  if (expectedMs >= fastWriteMs || idleMs - spentIdleMs < expectedMs) return false;
+  spentIdleMs = idleMs;
+  return true;
+}
+
+class PlainFile implements DiskFile {
+  protected readonly handle: number;
+  /** The number of bytes appended. */
+  protected end = 0;
+
+  constructor(path: string, flags = 0) {
+    const { O_WRONLY, O_CREAT, O_TRUNC } = constants;
+    this.handle = openSync(path, O_WRONLY | O_CREAT | O_TRUNC | flags, 0o600);
+  }
+
+  async append(bytes: Uint8Array): Promise<void> {
+    await this.write(bytes, this.end);
+    this.end += bytes.length;
+  }
+
+  sync(): Promise<void> {
+    return fdatasyncAsync(this.handle);
+  }
+
+  appendBlocking(bytes: Uint8Array): void {
+    this.#writeBlocking(bytes, this.end);
+    this.end += bytes.length;
+  }
+
+  overwriteBlocking(bytes: Uint8Array): void {
+    this.#writeBlocking(bytes, 0);
+  }
+
+  syncBlocking(): void {
+    fdatasyncSync(this.handle);
+  }
+
+  close(): void {
+    closeSync(this.handle);
+  }
+
+  protected async write(bytes: Uint8Array, position: number): Promise<void> {
+    // A nearly full disk accepts some of the bytes and fails on the rest.
+    for (let at = 0; at < bytes.length; ) {
+      const written = await writeAsync(this.handle, bytes, at, bytes.length - at, position + at);
+      at += written.bytesWritten;
+    }
+  }
+
+  #writeBlocking(bytes: Uint8Array, position: number): void {
+    for (let at = 0; at < bytes.length; ) {
+      at += writeSync(this.handle, bytes, at, bytes.length - at, position + at);
+    }
+  }
+}
+
+/** Each write is durable on return. One that keeps the size of the file need not also flush its inode. */
+class SyncedFile extends PlainFile {
+  /** The offset at which the reserve of zeros ends. */
+  #reserved = 0;
+  #lastWriteMs = Infinity;
+
+  constructor(path: string) {
+    super(path, constants.O_DSYNC);
+  }
+
+  override async append(bytes: Uint8Array): Promise<void> {
+    if (bytes.length > smallBytes) return super.append(bytes);
+    if (this.end + bytes.length > this.#reserved) return this.#appendWithReserve(bytes);
+    // The other nodes of this thread first finish their turn, so that their messages need not wait.
+    await Promise.resolve();
+    const began = performance.now();
+    if (mayBlock(this.#lastWriteMs)) this.appendBlocking(bytes);
+    else await super.append(bytes);
+    this.#lastWriteMs = performance.now() - began;
+  }
+
+  override sync(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  override close(): void {
+    try {
+      if (this.#reserved > this.end) ftruncateSync(this.handle, this.end);
+    } catch {
+      // Recovery skips a reserve that is left.
+    }
+    super.close();
+  }
+
+  async #appendWithReserve(bytes: Uint8Array): Promise<void> {
+    await this.write(Buffer.concat([bytes], bytes.length + reserveBytes), this.end);
+    this.end += bytes.length;
+    this.#reserved = this.end + reserveBytes;
+  }
 }

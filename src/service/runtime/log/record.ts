@@ -6,7 +6,7 @@
  * Each record is one write, and the next starts only after it is durable, so only the last record
  * can be torn. A damaged record was once durable if an intact record follows it, or if all of its
  * bytes are present. That is corruption and must not be truncated, because a reply may already
- * depend on the record.
+ * depend on the record. Zeros after the last record are space that was reserved for the next ones.
  */
 import { viewOf } from '../../wire/byte-writer.ts';
 import { crc32c } from './crc32c.ts';
@@ -58,7 +58,8 @@ export function* scanRecords(read: ReadBytes, from: number): Generator<Scanned, 
     const isLastWindow = bytes.length < length;
     if (isLastWindow && at === bytes.length) return;
     if (isLastWindow || found.kind !== 'short') {
-      yield classifyDamage(read(start, searchBytesMax), start, found.kind);
+      const rest = read(start, searchBytesMax);
+      if (!isZero(rest)) yield classifyDamage(rest, start, found.kind);
       return;
     }
     // One record can be larger than the window.
@@ -83,7 +84,8 @@ function recordAt(view: DataView, at: number): RecordCheck {
 function classifyDamage(bytes: Buffer, at: number, kind: 'short' | 'header' | 'payload'): Scanned {
   const evidence = findLaterRecord(viewOf(bytes), at);
   if (evidence !== null) return { kind: 'corrupt', at, reason: evidence };
-  if (kind === 'short' || hasEmptySector(bytes, at)) return { kind: 'torn', at };
+  const length = RECORD_HEADER + (kind === 'payload' ? viewOf(bytes).getUint32(0, true) : 0);
+  if (kind === 'short' || hasEmptySector(bytes, at, length)) return { kind: 'torn', at };
   return { kind: 'corrupt', at, reason: 'the record is complete but its checksum is wrong' };
 }
 
@@ -106,15 +108,18 @@ function findLaterRecord(view: DataView, at: number): string | null {
 }
 
 /**
- * A crash can leave a file extended before all of its sectors were written. Those sectors read as
- * zeros.
+ * Checks the sectors of the first `length` bytes. One that a crash has kept from being written reads as
+ * zeros, from the start of the record on.
  */
-function hasEmptySector(bytes: Buffer, at: number): boolean {
-  for (let start = 0; start < bytes.length; ) {
-    const end = Math.min(bytes.length, start - ((at + start) % sectorBytes) + sectorBytes);
-    const isWhole = end - start === sectorBytes || end === bytes.length;
-    if (isWhole && bytes.subarray(start, end).every((byte) => byte === 0)) return true;
+function hasEmptySector(bytes: Buffer, at: number, length: number): boolean {
+  for (let start = 0; start < length; ) {
+    const end = start - ((at + start) % sectorBytes) + sectorBytes;
+    if (isZero(bytes.subarray(start, end))) return true;
     start = end;
   }
   return false;
+}
+
+export function isZero(bytes: Buffer): boolean {
+  return bytes.every((byte) => byte === 0);
 }

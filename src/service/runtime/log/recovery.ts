@@ -18,7 +18,7 @@ import {
   readSnapshotPart,
   readTicks,
 } from './log-files.ts';
-import { type Scanned, scanRecords } from './record.ts';
+import { isZero, type Scanned, scanRecords } from './record.ts';
 
 /** An older copy of the folder is no remedy, because it has lost state too. */
 export const damagedFolderRemedy =
@@ -118,6 +118,10 @@ function readLog(
   file: LogFile,
   isLast: boolean,
 ): Result<string | null, string> {
+  if (file.tick > recovery.tick) {
+    const gap = `the previous log ends at tick ${recovery.tick}, so ticks are missing`;
+    return corruptionError(recovery, file, 0, gap);
+  }
   const scan = scanFile(recovery, file);
   if (scan.kind === 'err') return scan;
   if (scan.value === null) {
@@ -172,7 +176,6 @@ function scanFile(recovery: Recovery, file: LogFile): Result<Iterable<Scanned> |
   const read = (from: number, length: number): Buffer =>
     recovery.disk.read(file.file, from, length);
   const start = read(0, LOG_MAGIC.length);
-  const isZero = (bytes: Buffer): boolean => bytes.every((byte) => byte === 0);
   if (isZero(start) && isZero(recovery.disk.read(file.file))) return ok(null);
   if (!start.equals(LOG_MAGIC.subarray(0, start.length))) {
     return corruptionError(recovery, file, 0, 'the file does not start with a log header');
