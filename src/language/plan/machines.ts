@@ -217,22 +217,35 @@ function acrossZones<M extends HostedMachine>(machines: readonly M[]): readonly 
 
 /**
  * Rotates the machines so that members with the same number in other groups are elsewhere. A log
- * tends to elect the same number in every group, so this spreads the leaders.
+ * tends to elect its first member, so this spreads the leaders. Within a group, equal numbers then meet
+ * where they can, so that a command needs no message from the first batcher to the leader.
  */
 function leastRepeating<M>(
   machines: readonly M[],
   peers: Peers,
   nodesOn: (machine: M) => Machine,
 ): readonly M[] {
-  const rotations = machines.map((_, by) => [...machines.slice(by), ...machines.slice(0, by)]);
-  const repeats = (machine: M, index: number): number => {
-    const { role, member } = at(at(peers, index), 0);
-    return nodesOn(machine).filter((each) => each.role === role && each.member === member).length;
-  };
-  return at(
-    sortedBy(rotations, (rotation) => sum(rotation.map(repeats))),
-    0,
+  const rotations = machines.map((_, shift) => [
+    ...machines.slice(shift),
+    ...machines.slice(0, shift),
+  ]);
+  const meetings =
+    (isAlike: (resident: PlacedNode, node: PlacedNode) => boolean) =>
+    (rotation: readonly M[]): number => {
+      const counts = rotation.map((machine, index) => {
+        const node = at(at(peers, index), 0);
+        return nodesOn(machine).filter((each) => each.member === node.member && isAlike(each, node))
+          .length;
+      });
+      return sum(counts);
+    };
+  const inRole = meetings((resident, { role }) => resident.role === role);
+  const inGroup = meetings((resident, { group }) => resident.group === group);
+  const order = inOrder<readonly M[]>(
+    by(inRole),
+    by((rotation) => -inGroup(rotation)),
   );
+  return at(sorted(rotations, order), 0);
 }
 
 /** Says what is wrong with a placement, which its owner may have edited. Returns null if nothing. */

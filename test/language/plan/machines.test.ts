@@ -106,6 +106,19 @@ test('three groups on three hosts have equal loads, and their first proposers ap
   expect(machinesOfMember(placement, 'proposer', 0)).toEqual([0, 1, 2]);
 });
 
+test('the first batcher shares a host with the first proposer', () => {
+  const costs = new Map([
+    ['store', 8],
+    ['proposer', 4],
+    ['batcher', 2],
+  ]);
+  const costOf = (name: string): number => costs.get(name) ?? 1;
+  const { placement } = shareHosts(paxos(1, 2), { cores: 1, spares }, 3, costOf);
+  expect(machinesOfMember(placement, 'batcher', 0)).toEqual(
+    machinesOfMember(placement, 'proposer', 0),
+  );
+});
+
 test('an edited placement is refused with its fault', () => {
   const roles = paxos(1, 2);
   const [first = [], second = [], third = []] = placeOnMachines(roles, { cores: 4, spares }).map(

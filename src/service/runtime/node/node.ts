@@ -117,6 +117,9 @@ interface Marker {
 /** With `batching: none`, the number of inputs evaluated before yielding to the network. */
 const unbatchedMax = 64;
 
+/** The timers of a log's first member start earlier, so that it wins the election as placement expects. */
+const headStartPeriods = 2;
+
 function hasEffect({ outbox, changes }: TickOutcome): boolean {
   return outbox.length > 0 || changes !== null;
 }
@@ -129,6 +132,7 @@ export class Node {
   readonly #timers: Timers;
   /** Null if the program never hibernates. */
   readonly #hibernation: Hibernation | null;
+  readonly #yieldsFirst: boolean;
   readonly #inbound: InboundConnections;
   /** Indexed by node; null for nodes that this one never sends to. */
   readonly #links: readonly (Link | null)[];
@@ -183,6 +187,7 @@ export class Node {
     };
     this.#hibernation = mayHibernate(topology.program) ? new Hibernation(clock, floodAwake) : null;
     const slowClock = hasSlowTimers(topology.program, identity.role) ? this.#hibernation : null;
+    this.#yieldsFirst = slowClock !== null && identity.member > 0;
     const clocks = { delays: clock, periods: slowClock ?? clock };
     this.#timers = new Timers(code, clocks, options.prng.split(), {
       onTimer: (timer) => {
@@ -382,7 +387,7 @@ export class Node {
     this.#evaluate([]);
     if (this.#isEnded()) return;
     this.#flush();
-    this.#timers.start();
+    this.#timers.start(this.#yieldsFirst ? headStartPeriods : 0);
     this.#schedule();
     onChange();
   }

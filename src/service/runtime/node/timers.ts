@@ -69,8 +69,11 @@ export class Timers {
     }));
   }
 
-  start(): void {
-    for (const [timer, { periodMs }] of this.#code.timers) this.#scheduleTimer(timer, periodMs);
+  /** Each periodic timer first waits for `skipped` periods. */
+  start(skipped = 0): void {
+    for (const [timer, { periodMs }] of this.#code.timers) {
+      this.#scheduleTimer(timer, periodMs, skipped * periodMs);
+    }
   }
 
   arm({ site, fact }: ArmedFact): void {
@@ -89,7 +92,7 @@ export class Timers {
     for (const site of this.#sites) site.cancel?.();
   }
 
-  #scheduleTimer(timer: string, periodMs: number): void {
+  #scheduleTimer(timer: string, periodMs: number, extraMs = 0): void {
     const delayMs = periodMs / 2 + this.#prng.below(Math.max(1, Math.round(periodMs)));
     const slackMs = Math.floor(periodMs / 2 - Math.abs(delayMs - periodMs));
     const fire = (): void => {
@@ -98,7 +101,7 @@ export class Timers {
     };
     this.#cancels.set(
       timer,
-      this.#clocks.periods.after(Math.max(1, delayMs), fire, Math.max(0, slackMs)),
+      this.#clocks.periods.after(Math.max(1, delayMs + extraMs), fire, Math.max(0, slackMs)),
     );
   }
 
