@@ -33,13 +33,16 @@ function pickFile({ folder, prng }: Target): string {
   return prng.below(2) === 0 ? lastLog(folder) : prng.pick(filesOf(folder));
 }
 
+/** Most of a killed node's log is its reserve of zeros, where damage would test nothing. */
+const writtenLength = (bytes: Buffer): number => bytes.findLastIndex((byte) => byte !== 0) + 1;
+
 /** Returns a damage that changes one file from a random offset. */
 function editing(name: string, edit: (bytes: Buffer, at: number, prng: Prng) => Buffer): Damage {
   const apply = (target: Target): string => {
     const file = pickFile(target);
     const path = join(target.folder, file);
     const bytes = readFileSync(path);
-    const at = target.prng.below(bytes.length);
+    const at = target.prng.below(writtenLength(bytes));
     writeFileSync(path, edit(bytes, at, target.prng));
     return `${file} at byte ${at}`;
   };
@@ -63,7 +66,7 @@ export const damages: readonly Damage[] = [
     return bytes;
   }),
   editing('A write goes to the wrong place', (bytes, at, prng) => {
-    const from = prng.below(bytes.length);
+    const from = prng.below(writtenLength(bytes));
     Buffer.from(bytes.subarray(from, from + blockBytes)).copy(bytes, at);
     return bytes;
   }),
