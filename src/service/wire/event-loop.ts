@@ -3,6 +3,7 @@
  * costs more than the tick that follows it. So the work shares as few turns of the event loop as it can.
  */
 
+import { performance } from 'node:perf_hooks';
 import type { Clock } from './stream.ts';
 
 /** Deferred calls that keep causing others yield to the network after this time. */
@@ -31,6 +32,20 @@ function runDeferred(): void {
   } while (deferred.length > 0 && performance.now() < endMs);
   isScheduled = deferred.length > 0;
   if (isScheduled) setImmediate(runDeferred);
+}
+
+/** The time for which the event loop had been idle when `spendIdleTime` last succeeded. */
+let spentIdleMs = 0;
+
+/**
+ * Allows a call that blocks for `ms`, if the thread has been idle for that long since the last such call.
+ * A busy thread thus never blocks.
+ */
+export function spendIdleTime(ms: number): boolean {
+  const idleMs = performance.nodeTiming.idleTime;
+  if (idleMs - spentIdleMs < ms) return false;
+  spentIdleMs = idleMs;
+  return true;
 }
 
 /** The timers with slack, and the earliest time of each. */

@@ -3,6 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
@@ -107,7 +108,8 @@ test('small and large records follow each other across the reserves of a file', 
   for (let at = 0; at < 100; at++) {
     writer.tick([`${at}`.padEnd(at % 20 === 9 ? 100_000 : 9_000)]);
     await writer.idle();
-    await new Promise((resolve) => setTimeout(resolve, 2));
+    // An idle thread makes the next write a blocking one.
+    await pause(2);
   }
   const name = 'log-0000000000000000';
   const afterCrash = disk.read(name);

@@ -20,8 +20,8 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { performance } from 'node:perf_hooks';
 import { promisify } from 'node:util';
+import { spendIdleTime, systemClock } from '../../wire/event-loop.ts';
 import { makeFolder } from '../make-folder.ts';
 
 /** A file that is either appended to or overwritten. Every operation may throw or reject with a system error. */
@@ -112,20 +112,6 @@ const smallBytes = 16 << 10;
 /** A write may block its thread only if the previous one took less than this. */
 const fastWriteMs = 1;
 
-/** The time for which this thread's event loop had been idle at its last blocking write. */
-let spentIdleMs = 0;
-
-/**
- * A hand-off to the thread pool costs more than a write to a fast disk. So a thread writes by itself if
- * it has since been idle for as long as the write will take. A busy thread thus never waits for a disk.
- */
-function mayBlock(expectedMs: number): boolean {
-  const idleMs = performance.nodeTiming.idleTime;
-  if (expectedMs >= fastWriteMs || idleMs - spentIdleMs < expectedMs) return false;
-  spentIdleMs = idleMs;
-  return true;
-}
-
 class PlainFile implements DiskFile {
   protected readonly handle: number;
   /** The number of bytes appended. */
@@ -192,10 +178,12 @@ class SyncedFile extends PlainFile {
     if (this.end + bytes.length > this.#reserved) return this.#appendWithReserve(bytes);
     // The other nodes of this thread first finish their turn, so that their messages need not wait.
     await Promise.resolve();
-    const began = performance.now();
-    if (mayBlock(this.#lastWriteMs)) this.appendBlocking(bytes);
+    const began = systemClock.now();
+    // A hand-off to the thread pool costs more than a write to a fast disk.
+    const mayBlock = this.#lastWriteMs < fastWriteMs && spendIdleTime(this.#lastWriteMs);
+    if (mayBlock) this.appendBlocking(bytes);
     else await super.append(bytes);
-    this.#lastWriteMs = performance.now() - began;
+    this.#lastWriteMs = systemClock.now() - began;
   }
 
   override sync(): Promise<void> {
