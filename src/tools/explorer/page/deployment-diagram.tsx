@@ -4,6 +4,7 @@ import { groupBy, sum } from '../../../base/collections.ts';
 import { counted } from '../../../base/counted.ts';
 import { microseconds, rate } from '../../../base/figures.ts';
 import { reachable } from '../../../base/graph.ts';
+import { isOperator } from '../../../language/ir/buckets.ts';
 import { changeMarks } from '../../../language/plan/changes.ts';
 import { timeOf } from '../../../language/plan/describe.ts';
 import type { DeploymentSummary, RoleTraffic } from '../../../language/plan/document.ts';
@@ -55,7 +56,11 @@ export function marksAgainst(
 
 export function DeploymentDiagram(props: DiagramProps) {
   const { title, deployment, showsIdleChannels = false } = props;
-  const { roles, machines, predicted, traffic = [] } = deployment;
+  const { roles, machines, predicted } = deployment;
+  // The operator only moves buckets, so all its channels are idle.
+  const traffic = (deployment.traffic ?? []).filter(
+    ({ from, to }) => showsIdleChannels || !(isOperator(from) || isOperator(to)),
+  );
   const names = new Set(roles.map(({ name }) => name));
   const endpoints = new Set(traffic.flatMap(({ from, to }) => [from, to]));
   const clients = [...endpoints].filter((name) => !names.has(name));

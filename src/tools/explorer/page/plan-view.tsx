@@ -112,5 +112,6 @@ function explanation(document: PlanDocument): string {
   const sharing = sharingText(document);
   const actions = [...designActions(plan), ...spreads, ...(sharing ? [`lets ${sharing}`] : [])];
   const action = actions.length === 0 ? 'changes the messages' : english.format(actions);
-  return `The original is limited by ${before}. The plan ${action}. Its busiest process is ${after}.`;
+  const busiest = sharing ? 'host runs' : 'process is';
+  return `The original is limited by ${before}. The plan ${action}. Its busiest ${busiest} ${after}.`;
 }
