@@ -34,7 +34,8 @@ function pickFile({ folder, prng }: Target): string {
 }
 
 /** Most of a killed node's log is its reserve of zeros, where damage would test nothing. */
-const writtenLength = (bytes: Buffer): number => bytes.findLastIndex((byte) => byte !== 0) + 1;
+export const writtenLength = (bytes: Buffer): number =>
+  bytes.findLastIndex((byte) => byte !== 0) + 1;
 
 /** Returns a damage that changes one file from a random offset. */
 function editing(name: string, edit: (bytes: Buffer, at: number, prng: Prng) => Buffer): Damage {

@@ -21,6 +21,7 @@ import { compiledPath } from '../../../support/compiled.ts';
 import { integration, soak } from '../../../support/tiers.ts';
 import { type Engines, runningOn } from '../../dfir/support/binaries.ts';
 import { paxosAs } from '../support/paxos.ts';
+import { writtenLength } from './damage.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
 import { FaultyDisk } from './faulty-disk.ts';
 
@@ -155,7 +156,7 @@ describe.each(engineTiers)('on %s', (engines, tier) => {
       await killAfterFlushes(cluster, 'acceptor:1');
       const damaged = logOf(cluster, 'acceptor-1');
       const whole = readFileSync(damaged);
-      const middle = whole.length >> 1;
+      const middle = writtenLength(whole) >> 1;
       whole[middle] = (whole[middle] ?? 0) ^ 1;
       writeFileSync(damaged, whole);
       expect(await phaseAfterRestart(cluster, 'acceptor:1')).toBe('failed');
@@ -196,8 +197,8 @@ function withBitFlipped(whole: Buffer, flipped: number): Buffer {
 function mountSmallDisk(folder: string): (() => void) | null {
   mkdirSync(folder, { recursive: true });
   try {
-    // The folder's copy of the program takes 60 kB of this.
-    const options = ['-t', 'tmpfs', '-o', 'size=128k', 'none', folder];
+    // The folder's copy of the program takes 60 kB of this, and a log's first reserve 256 KiB.
+    const options = ['-t', 'tmpfs', '-o', 'size=384k', 'none', folder];
     execFileSync('mount', options, { stdio: 'ignore' });
     return () => execFileSync('umount', ['-l', folder], { stdio: 'ignore' });
   } catch {

@@ -73,6 +73,16 @@ function faultAt(call, handle) {
   const isIt = fault.call === call && (files.get(handle) ?? '').includes(fault.match);
   return isIt ? fault.code : null;
 }
+
+function failWrite(code, handle, bytes, from, length, position) {
+  // A write that does not extend its file can only end between two sectors.
+  const extendsFile = position + length > fs.fstatSync(handle).size;
+  const half = Math.floor(length / 2);
+  const written = extendsFile ? half : Math.max(0, half - ((position + half) % 512));
+  writeSync(handle, bytes, from, written, position);
+  throw new Error(code + ': the disk failed');
+}
+
 for (const call of ['write', 'fdatasync']) {
   const real = promisify(fs[call]);
   const faulty = () => { throw new Error('only through promises'); };
@@ -84,11 +94,23 @@ for (const call of ['write', 'fdatasync']) {
       return result;
     }
     if (code === 'stall') return new Promise(() => undefined);
-    if (call === 'write') writeSync(handle, rest[0], rest[1], Math.floor(rest[2] / 2));
+    if (call === 'write') failWrite(code, handle, ...rest);
     throw new Error(code + ': the disk failed');
   };
   fs[call] = faulty;
 }
+
+// A host with time to spare makes its synced writes itself.
+fs.writeSync = (handle, ...rest) => {
+  if (!synced.has(handle)) return writeSync(handle, ...rest);
+  const code = faultAt('write', handle);
+  if (code === 'stall') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+  if (code !== null) failWrite(code, handle, ...rest);
+  const written = writeSync(handle, ...rest);
+  const flushCode = faultAt('fdatasync', handle);
+  if (flushCode !== null) throw new Error(flushCode + ': the disk failed');
+  return written;
+};
 syncBuiltinESMExports();
 await import('${compiledPath('src/service/runtime/host-process.ts')}');
 `;
