@@ -174,8 +174,8 @@ function partOf(
   range: ClientRange,
   { index, count }: Hosting['share'] = { index: 0, count: 1 },
 ): ClientRange {
-  const size = Math.floor(range.count / count);
-  return { ...range, first: range.first + index * size, count: size };
+  const startOf = (part: number): number => range.first + Math.floor((part * range.count) / count);
+  return { ...range, first: startOf(index), count: startOf(index + 1) - startOf(index) };
 }
 
 function configured<T>(what: string, read: () => T): T {

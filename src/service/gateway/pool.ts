@@ -5,7 +5,7 @@
  */
 
 import { EventEmitter, once } from 'node:events';
-import { at } from '../../base/assert.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Host, NodeChild } from '../runtime/supervisor/child.ts';
 import {
   defaultRestartOptions,
@@ -25,27 +25,44 @@ const limits = {
   /** A host that takes longer does not hold up the others. */
   startMs: 30_000,
   metricsMs: 2_000,
+  checkMs: 1_000,
   /** Above the time that a gateway gives its requests to finish. */
   stopMs: 7_000,
 };
 
 export interface PoolOptions extends Omit<HostedSettings, 'name' | 'share'> {
-  readonly hosts: readonly Host[];
+  /** Returns the hosts that should serve now. */
+  readonly hosts: () => readonly Host[];
   readonly socket: SharedSocket;
   readonly deployment: Pick<Running, 'metrics' | 'silentNodes'>;
 }
 
+type Share = HostedSettings['share'];
+
 /** One life of a gateway. */
 interface Member {
   readonly child: NodeChild<ToGateway>;
+  readonly share: Share;
+  /** Resolves with null once it serves, or with the system error that keeps it from that. */
+  readonly started: Promise<string | null>;
   readonly exited: Promise<void>;
   readonly onMetrics: ((metrics: readonly object[]) => void)[];
 }
 
+/** Two such gateways would have a name or a client id in common. */
+function sharesClash(a: Share, b: Share): boolean {
+  const isBefore = (x: Share, y: Share): boolean => (x.index + 1) * y.count <= y.index * x.count;
+  return a.index === b.index || !(isBefore(a, b) || isBefore(b, a));
+}
+
 export class GatewayPool {
   readonly #options: PoolOptions;
-  /** By the index of the host. It lacks a gateway that waits for its restart. */
-  readonly #members = new Map<number, Member>();
+  readonly #members = new Map<Host, Member>();
+  /** The hosts whose gateway waits for its restart. */
+  readonly #paused = new Set<Host>();
+  readonly #recentRestarts = new Map<Host, number>();
+  /** The number of parts into which the client ids are divided. It never shrinks. */
+  #shares = 0;
   #isStopping = false;
 
   constructor(options: PoolOptions) {
@@ -54,61 +71,100 @@ export class GatewayPool {
 
   /** Resolves with null once all gateways serve, or with the system error that keeps one from it. */
   async start(): Promise<string | null> {
-    const started = this.#options.hosts.map(
-      (_, index) => new Promise<string | null>((resolve) => this.#spawn(index, 0, resolve)),
-    );
-    const problems = await waitAtMost(limits.startMs, Promise.all(started));
+    this.#startMissing();
+    const problems = await this.#untilStarted();
+    void this.#followHosts();
     return problems?.find((problem) => problem !== null) ?? null;
   }
 
-  /** Lets the requests in progress finish. A host that does not stop its gateway in time is killed. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     this.#options.socket.close();
-    const stopped = Array.from(this.#members.values(), async ({ child, exited }) => {
-      child.send({ kind: 'stop' });
-      if ((await waitAtMost(limits.stopMs, exited)) === null) child.kill();
-      await exited;
-    });
-    await Promise.all(stopped);
+    await Promise.all(Array.from(this.#members.values(), stopMember));
   }
 
-  #spawn(index: number, restarts: number, onStarted: (problem: string | null) => void): void {
+  #untilStarted(): Promise<readonly (string | null)[] | null> {
+    const started = Array.from(this.#members.values(), (member) => member.started);
+    return waitAtMost(limits.startMs, Promise.all(started));
+  }
+
+  /** Stops a gateway whose host has lost its nodes, or whose ids new hosts need. The others serve meanwhile. */
+  async #followHosts(): Promise<void> {
+    while (!this.#isStopping) {
+      this.#startMissing();
+      await this.#untilStarted();
+      const hosts = this.#options.hosts();
+      const [, outdated] =
+        [...this.#members].find(
+          ([host, { share }]) => !hosts.includes(host) || share.count < this.#shares,
+        ) ?? [];
+      if (outdated === undefined) await sleep(limits.checkMs, null, { ref: false });
+      else await stopMember(outdated);
+    }
+  }
+
+  #startMissing(): void {
     if (this.#isStopping) return;
-    const { hosts, socket, deployment: _, ...shared } = this.#options;
+    const hosts = this.#options.hosts();
+    const count = Math.max(this.#shares, hosts.length);
+    this.#shares = count;
+    const shares = Array.from({ length: count }, (_, index) => ({ index, count }));
+    for (const host of hosts.filter(
+      (each) => !this.#members.has(each) && !this.#paused.has(each),
+    )) {
+      const taken = Array.from(this.#members.values(), ({ share }) => share);
+      const free = shares.find((share) => !taken.some((other) => sharesClash(share, other)));
+      if (free !== undefined) this.#members.set(host, this.#spawn(host, free));
+    }
+  }
+
+  #spawn(host: Host, share: Share): Member {
+    const { hosts: _, socket, deployment: __, ...shared } = this.#options;
     const upSince = systemClock.now();
-    const onExit = (): void => {
-      this.#members.delete(index);
-      if (this.#isStopping) return;
-      const life = { upSince, lastMessageAt: systemClock.now() };
-      const recent = wasHealthy(life, defaultRestartOptions) ? 0 : restarts;
-      const delayMs = restartDelayMs(null, recent, defaultRestartOptions) ?? 0;
-      systemClock.after(delayMs, () => this.#spawn(index, recent + 1, onStarted));
-    };
-    const exits = new EventEmitter();
+    const events = new EventEmitter();
     const onMetrics: Member['onMetrics'] = [];
     const onMessage = async (message: FromGateway): Promise<void> => {
-      if (message.kind === 'started') onStarted(message.problem);
+      if (message.kind === 'started') events.emit('started', message.problem);
       else if (message.kind === 'metrics') onMetrics.shift()?.(message.metrics);
       else {
-        const items = await this.#answer(index, message.question);
+        const items = await this.#answer(host, message.question);
         child.send({ kind: 'answer', id: message.id, items });
       }
     };
-    const child = at(hosts, index).add<ToGateway, FromGateway>({
+    const child = host.add<ToGateway, FromGateway>({
       onMessage,
-      onExit: () => exits.emit('exit'),
+      onExit: () => events.emit('exit'),
     });
-    this.#members.set(index, { child, exited: once(exits, 'exit').then(onExit), onMetrics });
-    const name = hosts.length === 1 ? 'gateway' : `gateway:${index}`;
-    const settings: HostedSettings = { ...shared, name, share: { index, count: hosts.length } };
+    const name = share.count === 1 ? 'gateway' : `gateway:${share.index}`;
+    const settings: HostedSettings = { ...shared, name, share };
     child.send({ kind: 'sidecar', module, settings }, socket.handle);
+    const exited = once(events, 'exit').then(() => this.#restartLater(host, upSince));
+    const reported = once(events, 'started').then(([problem]) => problem as string | null);
+    // The next life takes over from one that ends early.
+    const started = Promise.race([reported, exited.then(() => null)]);
+    return { child, share, started, exited, onMetrics };
   }
 
-  async #answer(asker: number, question: Question): Promise<readonly unknown[]> {
+  #restartLater(host: Host, upSince: number): void {
+    this.#members.delete(host);
+    if (this.#isStopping) return;
+    const isHealthy = wasHealthy(
+      { upSince, lastMessageAt: systemClock.now() },
+      defaultRestartOptions,
+    );
+    const recent = isHealthy ? 0 : (this.#recentRestarts.get(host) ?? 0);
+    this.#recentRestarts.set(host, recent + 1);
+    this.#paused.add(host);
+    systemClock.after(restartDelayMs(null, recent, defaultRestartOptions) ?? 0, () => {
+      this.#paused.delete(host);
+      this.#startMissing();
+    });
+  }
+
+  async #answer(asker: Host, question: Question): Promise<readonly unknown[]> {
     const { deployment } = this.#options;
     if (question.about === 'absent') return deployment.silentNodes(question.waitMs);
-    const others = [...this.#members].filter(([index]) => index !== asker);
+    const others = [...this.#members].filter(([host]) => host !== asker);
     const ofGateways = others.map(async ([, { child, onMetrics }]) => {
       child.send({ kind: 'metrics' });
       const metrics = new Promise<readonly object[]>((resolve) => onMetrics.push(resolve));
@@ -116,4 +172,11 @@ export class GatewayPool {
     });
     return (await Promise.all([deployment.metrics(), ...ofGateways])).flat();
   }
+}
+
+/** Lets the requests in progress finish. A host that does not stop its gateway in time is killed. */
+async function stopMember({ child, exited }: Member): Promise<void> {
+  child.send({ kind: 'stop' });
+  if ((await waitAtMost(limits.stopMs, exited)) === null) child.kill();
+  await exited;
 }

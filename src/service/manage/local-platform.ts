@@ -16,7 +16,7 @@ import { HostPool } from '../runtime/supervisor/colocation.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import { Supervisor } from '../runtime/supervisor/supervisor.ts';
 import { type CompiledRelease, compileApart } from './compile-apart.ts';
-import { type GroupRecord, Platform } from './platform.ts';
+import { type GroupRecord, isDirectory, Platform } from './platform.ts';
 import { deleteRecordFile, diskBytesOf, readRecordFiles, writeRecordFile } from './record-files.ts';
 import type { Release } from './release.ts';
 import { hasRoom } from './room.ts';
@@ -45,6 +45,14 @@ export class LocalPlatform extends Platform {
   async stop(): Promise<readonly string[]> {
     this.#isStopping = true;
     return (await Promise.all(Array.from(this.supervisors.values(), (each) => each.stop()))).flat();
+  }
+
+  /** Leaves out the hosts that a group has to itself, because its plan needs all their time. */
+  sharedHosts(): Supervisor['sharedHosts'] {
+    const ofGroups = Array.from(this.records, ([id, { release, hosts }]) =>
+      hosts.pool === 'shared' || isDirectory(release) ? this.supervisors.get(id)?.sharedHosts : [],
+    );
+    return [...new Set(ofGroups.flatMap((hosts) => hosts ?? []))];
   }
 
   override room(): GroupRoom {

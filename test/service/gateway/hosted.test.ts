@@ -1,15 +1,20 @@
 /** Under `run --http`, every host serves the one port, so no single process is the way in. */
 
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { soak } from '../../support/tiers.ts';
 import { freshFolder, run } from '../../tools/cli/support.ts';
 import { deploymentToken, served } from '../client/deployment.ts';
+import { counters, repeat } from '../manage/support/programs.ts';
+import { isAlive } from '../runtime/support/cluster.ts';
 
+/** Returns the hosts of the newest group. */
 function hostPids(): readonly number[] {
-  const { nodes } = JSON.parse(readFileSync('data/groups/g2/deployment.json', 'utf8'));
+  const ids = readdirSync('data/groups').map((name) => Number.parseInt(name.slice(1), 10));
+  const file = `data/groups/g${Math.max(...ids)}/deployment.json`;
+  const { nodes } = JSON.parse(readFileSync(file, 'utf8'));
   return [...new Set<number>(nodes.map(({ pid }: { pid: number }) => pid))];
 }
 
@@ -28,9 +33,9 @@ function once(url: string, body?: object): Promise<{ status: number; text: strin
   });
 }
 
-async function waitForGateways(url: string): Promise<void> {
+async function waitForGateways(url: string, count = 3): Promise<void> {
   const pattern = /^compart_gateway_requests_in_flight\{node="gateway:\d"\}/gm;
-  while ((await once(`${url}/metrics`)).text.match(pattern)?.length !== 3) await sleep(200);
+  while ((await once(`${url}/metrics`)).text.match(pattern)?.length !== count) await sleep(200);
 }
 
 test('a plan on three hosts loses no write while each host hangs and dies', soak, async () => {
@@ -66,5 +71,39 @@ test('a plan on three hosts loses no write while each host hangs and dies', soak
   await waitForGateways(url);
   const values = await Promise.all(written.map((k) => once(`${url}/v1/get`, { k })));
   expect(values.map(({ text }) => JSON.parse(text).v)).toEqual(written.map((k) => `v${k}`));
+  expect(await stop()).toBe(0);
+});
+
+test('the gateways follow the hosts that `apply` adds and empties', soak, async () => {
+  freshFolder();
+  writeFileSync('counters.ir', counters);
+  const { url, stop } = await served('counters.ir', '--tolerate=0', '--log=raft');
+  const tickets: number[] = [];
+  const take = async (): Promise<void> => {
+    tickets.push(JSON.parse((await once(`${url}/v1/take`, { k: 0 })).text).n);
+  };
+  const tolerate = async (f: number): Promise<readonly number[]> => {
+    const load = repeat(4, () => take().then(() => sleep(50)));
+    const applied = await run(
+      'apply',
+      'counters.ir',
+      '--folder=data',
+      '--log=raft',
+      `--tolerate=${f}`,
+    );
+    expect(applied.out).toMatch(new RegExp(`Placement +from \\d to ${2 * f + 1} hosts`));
+    await waitForGateways(url, 2 * f + 1);
+    await load.stop();
+    return hostPids();
+  };
+  const five = await tolerate(2);
+  for (const pid of five) {
+    process.kill(pid, 'SIGSTOP');
+    await take().finally(() => process.kill(pid, 'SIGCONT'));
+  }
+  const three = await tolerate(1);
+  while (five.filter(isAlive).length > 3) await sleep(200);
+  expect(new Set(five.filter(isAlive))).toEqual(new Set(three));
+  expect(tickets.toSorted((a, b) => a - b)).toEqual(tickets.map((_, index) => index + 1));
   expect(await stop()).toBe(0);
 });

@@ -80,12 +80,12 @@ export async function startHttp(
   const ranges = credentials === null ? [{ count: 1024 }] : clientRanges(credentials);
   const most = Math.max(1, Math.min(...ranges.map(({ count }) => Math.floor(count / idsMin))));
   const logFile = join(folder, 'logs', 'gateway.log');
-  const shared = deployment.sharedHosts.slice(0, most);
+  const own = deployment.sharedHosts.length === 0 ? [new Host({ ...options, logFile })] : [];
   const socket = bindShared(listen.host, port);
   if (socket.kind === 'err') return err(cannotListen(listen, socket.error));
   const pool = new GatewayPool({
     ...{ service, token, isProbed, functionsFile, logFile, deployment },
-    hosts: shared.length > 0 ? shared : [new Host({ ...options, logFile })],
+    hosts: () => [...own, ...deployment.sharedHosts].slice(0, most),
     socket: socket.value,
     connect: { peers: join(folder, 'peers.json'), credentials, ...(!isSecure && { ids: anyIds }) },
     filesMax: openFilesMax(),

@@ -68,9 +68,8 @@ export class ManagedRun implements Running {
     );
   }
 
-  /** Those of the directory, which starts first. They outlast all other groups. */
   get sharedHosts(): Supervisor['sharedHosts'] {
-    return this.#groups()[0]?.[1].sharedHosts ?? [];
+    return this.#platform.sharedHosts();
   }
 
   get failures(): Supervisor['failures'] {
