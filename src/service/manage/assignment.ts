@@ -2,8 +2,9 @@
 
 import { at, defined } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
+import { canonicalJson } from '../../base/digest.ts';
 import { bucketCount, groupOfBucket } from '../../language/ir/buckets.ts';
-import type { Catalog, Group } from '../client/catalog.ts';
+import type { Catalog, Group, GroupHosts } from '../client/catalog.ts';
 import { hostsOfDirectory, hostsOfGroup, type Placement } from './release.ts';
 
 type Files = Pick<Group, 'release' | 'interface'>;
@@ -18,20 +19,23 @@ export interface Staffing {
   readonly kept: readonly number[];
 }
 
-/** Retires the groups that do not stay, and adds the missing ones. */
+/** Retires the groups that do not stay or are on other hosts than the plan's, and adds the missing ones. */
 export function withTarget(catalog: Catalog, staffing: Staffing): Catalog {
   const { placement } = staffing;
   const kept = catalog.groups.filter(({ id }) => staffing.kept.includes(id));
-  const keptDirectory = kept.find(({ isDirectory }) => isDirectory);
-  const keptData = kept.filter(({ isDirectory }) => !isDirectory).slice(0, staffing.groups);
+  const keptDirectory = kept.find((group) => group.isDirectory && suitsDirectory(group, placement));
+  const unmatched = new Set(kept.filter(({ isDirectory }) => !isDirectory));
 
   // A new directory takes the first free number, and new data groups take the next ones.
-  const firstAdded = catalog.nextGroup + (keptDirectory === undefined ? 1 : 0);
-  const added = Array.from({ length: staffing.groups - keptData.length }, (_, index): Group => {
-    const hosts = hostsOfGroup(placement, keptData.length + index);
-    return { id: firstAdded + index, isDirectory: false, state: 'active', ...staffing.data, hosts };
+  let nextGroup = catalog.nextGroup + (keptDirectory === undefined ? 1 : 0);
+  const data = Array.from({ length: staffing.groups }, (_, index): Group => {
+    const hosts = hostsOfGroup(placement, index);
+    const match = [...unmatched].find((group) => runsOn(group, hosts));
+    if (match === undefined)
+      return { id: nextGroup++, isDirectory: false, state: 'active', ...staffing.data, hosts };
+    unmatched.delete(match);
+    return match;
   });
-  const data = [...keptData, ...added];
   const directory: Group = keptDirectory ?? {
     id: catalog.nextGroup,
     isDirectory: true,
@@ -47,7 +51,24 @@ export function withTarget(catalog: Catalog, staffing: Staffing): Catalog {
   const groups = [...retiring, ...active].sort((a, b) => a.id - b.id);
   const ids = data.map(({ id }) => id);
   const wanted = [...spread(catalog.wanted.slice(0, bucketCount), ids), directory.id];
-  return { ...catalog, groups, nextGroup: firstAdded + added.length, wanted, problem: undefined };
+  return { ...catalog, groups, nextGroup, wanted, problem: undefined };
+}
+
+/** Checks whether these data groups are on the hosts that the placement gives as many groups. */
+export function followPlacement(groups: readonly Group[], placement: Placement): boolean {
+  const planned = groups.map((_, index) => hostsOfGroup(placement, index));
+  return planned.every((hosts) => groups.some((group) => runsOn(group, hosts)));
+}
+
+function runsOn(group: Group, hosts: GroupHosts): boolean {
+  return canonicalJson(group.hosts) === canonicalJson(hosts);
+}
+
+/** The directory is nearly idle, so it may stay on any of the plan's hosts. */
+function suitsDirectory({ hosts }: Group, placement: Placement): boolean {
+  if (!placement.isShared) return hosts.pool !== 'shared';
+  const planned = [...placement.groups.flat(), ...placement.directory];
+  return hosts.pool === 'shared' && hosts.colocation.every((host) => planned.includes(host));
 }
 
 /** Gives the groups equal shares, and moves as few buckets as possible. The same groups keep theirs. */

@@ -56,7 +56,6 @@ export async function planChange(admin: Admin, request: ChangeRequest): Promise<
     const isDamaged =
       [...before.owners, before.move?.target].includes(group.id) &&
       found.some(({ id, measured }) => id === group.id && measured.down.length > 0);
-    // More machines are no reason to replace a group, because its members are apart already.
     const isSame =
       running.code === wanted.code &&
       running.version === wanted.version &&

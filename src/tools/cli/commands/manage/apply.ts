@@ -110,13 +110,24 @@ function printChange(out: Stream, { before, after, found, target, notes }: Chang
   const head = ['  group', 'log', 'f', 'nodes', 'version', 'buckets', ''];
   const zones = target.release.spread?.zones ?? null;
   const other = found.find((group) => group.zones !== zones);
-  const placement = other ? [`from ${placementText(other.zones)} to ${placementText(zones)}`] : [];
+  const [had, gets] = [hostCount(before.catalog), hostCount(after)];
+  const placement = [
+    ...(had === gets ? [] : [`from ${had} to ${counted(gets, 'host')}`]),
+    ...(other ? [`from ${placementText(other.zones)} to ${placementText(zones)}`] : []),
+  ];
   printVerdict(
     out,
     ['plan', 'undecided', sentence],
     { State: notes, Placement: placement },
     table([head, ...rows]),
   );
+}
+
+function hostCount(catalog: Catalog): number {
+  const names = activeGroups(catalog).flatMap(({ id, hosts: { pool, colocation } }) =>
+    colocation.map((host) => `${pool === 'own' ? id : pool} ${host}`),
+  );
+  return new Set(names).size;
 }
 
 function placementText(zones: number | null): string {
