@@ -37,14 +37,14 @@ export function targetOfPlan(texts: Texts, document: PlanDocument): Target | str
   const buckets = bucketsOf(original.written, design ?? {});
   if (buckets.kind === 'err') return buckets.error;
   if (!isReplicated(original.written)) {
-    return 'its plan has no log; run the program itself, or optimize it with --tolerate 0';
+    return 'its plan rewrites a role without a log; run the program itself, or optimize it with --tolerate 0';
   }
   if (design === undefined || base === undefined) {
     return 'its plan has no buckets; optimize the program again';
   }
   if (cost.routeClients) return 'its clients address partitions; optimize without --route-clients';
   const directory = directoryIn(document);
-  if (directory.kind === 'err') return `${directory.error}; optimize the program again`;
+  if (directory.kind === 'err') return directory.error;
   const groups = plan.groups?.[0]?.count ?? 1;
   const isShared = running.program.hosts !== undefined;
   const options = { text: ir, sharesHosts: isShared && groups === 1 };

@@ -1,5 +1,6 @@
 /** A managed deployment runs the text of its plan, with the plan's routes and processes. */
 
+import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { at, defined } from '../../../src/base/assert.ts';
 import { compilePartitionKey, wireTopology } from '../../../src/engine/exec/topology.ts';
@@ -11,16 +12,23 @@ import { channelNamed } from '../../../src/language/ir/schema.ts';
 import { hostsOf } from '../../../src/language/plan/machines.ts';
 import { printChecked } from '../../../src/language/syntax/round-trip.ts';
 import { busiestGroupShare } from '../../../src/optimizer/extract/skew.ts';
+import type { Catalog, Group } from '../../../src/service/client/catalog.ts';
 import { describeService } from '../../../src/service/client/describe.ts';
-import { spread } from '../../../src/service/manage/assignment.ts';
-import { hostsOfDirectory, hostsOfGroup } from '../../../src/service/manage/release.ts';
+import { spread, withTarget } from '../../../src/service/manage/assignment.ts';
+import {
+  hostsOfDirectory,
+  hostsOfGroup,
+  type Placement,
+} from '../../../src/service/manage/release.ts';
 import { defaultClients } from '../../../src/service/runtime/authority.ts';
 import { loadPlan } from '../../../src/tools/api/load.ts';
-import { targetOf } from '../../../src/tools/cli/input/target.ts';
+import { refuseOtherDirectory, targetOf } from '../../../src/tools/cli/input/target.ts';
 import { checkedOf, readImport } from '../../support/protocols.ts';
 import { designed, loadService } from '../../support/services.ts';
 import { soak } from '../../support/tiers.ts';
-import { managed } from './support/programs.ts';
+import { freshFolder, run } from '../../tools/cli/support.ts';
+import { served } from '../client/deployment.ts';
+import { counters, managed } from './support/programs.ts';
 
 const keys = { note: [2], show: [2], reading: [0] };
 const meter = designed(loadService('even-keys'), {
@@ -96,7 +104,7 @@ test.for<[string, OptimizeOptions]>([
   expect(new Set(placement.directory).size).toBe(3);
 
   const edited = { ...plan, document: { ...document, directory: `${document.directory} ` } };
-  expect(await targetOf(edited)).toContain('its directory');
+  expect(refuseOtherDirectory(await targetOf(edited), 'plan.json')).not.toBeNull();
 });
 
 test('a plan with more groups keeps those that run', soak, async () => {
@@ -104,6 +112,40 @@ test('a plan with more groups keeps those that run', soak, async () => {
   const [small, large] = await Promise.all(plans.map(managed));
   expect([small?.groups, (large?.groups ?? 0) > 1]).toEqual([1, true]);
   expect(large?.release.code).toBe(small?.release.code);
+});
+
+test('a group stays only if the new plan has a group on its hosts', () => {
+  const on = (...groups: readonly (readonly number[])[]): Placement => ({
+    groups,
+    directory: [1, 2, 0],
+    isShared: true,
+  });
+  const activeIn = ({ groups }: Catalog) =>
+    groups.filter(({ state }) => state === 'active').map(({ id }) => id);
+  const changed = (catalog: Catalog, placement: Placement, groups: number): Catalog => {
+    const files = {} as Pick<Group, 'release' | 'interface'>;
+    const kept = activeIn(catalog);
+    return withTarget(catalog, { placement, groups, kept, data: files, directory: files });
+  };
+  const empty = { groups: [], nextGroup: 1, wanted: Array(bucketCount + 1).fill(0) };
+  const first = changed(empty as unknown as Catalog, on([0, 1, 2]), 2);
+  expect(activeIn(changed(first, on([0, 1, 2]), 3))).toEqual([1, 2, 3, 4]);
+  expect(activeIn(changed(first, on([0, 1, 2], [3, 4, 5]), 2))).toEqual([1, 2, 4]);
+  const apart = { ...on([0, 1, 2]), isShared: false };
+  const moved = changed(first, apart, 2);
+  expect(activeIn(moved)).toEqual([4, 5, 6]);
+  expect(activeIn(changed(moved, apart, 2))).toEqual([4, 5, 6]);
+});
+
+test('an unchanged plan without a log is managed like its program', soak, async () => {
+  freshFolder();
+  writeFileSync('counters.ir', counters);
+  expect(await run('counters.ir', '--machines=1', '-o', 'plan.json')).toMatchObject({ status: 0 });
+  const { post } = await served('plan.json');
+  expect(await post('take', { k: 0 })).toMatchObject({ n: 1 });
+  const applied = await run('apply', 'counters.ir', '--tolerate=1', '--folder=data');
+  expect(applied).toMatchObject({ status: 0 });
+  expect(await post('take', { k: 0 })).toMatchObject({ n: 2 });
 });
 
 test('a role of the program may have the name of one in a template', () => {

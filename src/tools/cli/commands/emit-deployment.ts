@@ -49,7 +49,7 @@ import { type Failure, inputError } from '../failure.ts';
 import { readExterns } from '../input/dfir-engine.ts';
 import { checkWritableFolder, exists, isDirectory, writeFailure } from '../input/files.ts';
 import { colocationOf } from '../input/read-program.ts';
-import { targetOf } from '../input/target.ts';
+import { refuseOtherDirectory, targetOf } from '../input/target.ts';
 import { commandMessages } from '../messages.ts';
 import { readEngine } from '../options/engine.ts';
 import {
@@ -129,6 +129,8 @@ export async function emitDeployment(
   const functionsFile =
     flags.functions === undefined ? null : `functions${extname(flags.functions)}`;
   const first = await firstTarget(format, plan, flags);
+  const outdated = refuseOtherDirectory(first, plan.file);
+  if (outdated !== null) return err(outdated);
   const autoscaling = await readAutoscaleFlags(flags, first);
   if (autoscaling.kind === 'err') return autoscaling;
   const { autoscale, machines, model } = flags;

@@ -19,7 +19,7 @@ import { inputError, printError, reportFailure, showDiagnostics } from '../../fa
 import { obtainEngine } from '../../input/dfir-engine.ts';
 import { colocationOf, readDeployable } from '../../input/read-program.ts';
 import { timestamp } from '../../input/saved-runs.ts';
-import { targetOf } from '../../input/target.ts';
+import { refuseOtherDirectory, targetOf } from '../../input/target.ts';
 import { commandMessages } from '../../messages.ts';
 import { type AutoscaleSettings, readAutoscaleFlags } from '../manage/autoscale-flags.ts';
 import { type HttpSettings, prepareHttp } from './http.ts';
@@ -66,6 +66,8 @@ export async function prepare(
   if (binary?.kind === 'err') return reportFailure(terminal, binary.error, flags.json);
   const folder = options.value.folder ?? freshFolder(program.name);
   const first = whyRunFixed(flags, folder) ?? (await targetOf(read.value));
+  const outdated = refuseOtherDirectory(first, file);
+  if (outdated !== null) return reportFailure(terminal, outdated, flags.json);
   if (typeof first === 'string' && existsSync(join(folder, 'groups'))) {
     const problem = `${folder} holds a managed deployment. This one is fixed, because ${first}`;
     printError(terminal, problem, flags.json);
