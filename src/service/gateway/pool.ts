@@ -28,6 +28,8 @@ const limits = {
   checkMs: 1_000,
   /** Above the time that a gateway gives its requests to finish. */
   stopMs: 7_000,
+  /** A host whose nodes still serve may be busy with a move, and should outlive its gateway. */
+  retireMs: 60_000,
 };
 
 export interface PoolOptions extends Omit<HostedSettings, 'name' | 'share'> {
@@ -80,7 +82,9 @@ export class GatewayPool {
   async stop(): Promise<void> {
     this.#isStopping = true;
     this.#options.socket.close();
-    await Promise.all(Array.from(this.#members.values(), stopMember));
+    await Promise.all(
+      Array.from(this.#members.values(), (each) => stopMember(each, limits.stopMs)),
+    );
   }
 
   #untilStarted(): Promise<readonly (string | null)[] | null> {
@@ -99,7 +103,7 @@ export class GatewayPool {
           ([host, { share }]) => !hosts.includes(host) || share.count < this.#shares,
         ) ?? [];
       if (outdated === undefined) await sleep(limits.checkMs, null, { ref: false });
-      else await stopMember(outdated);
+      else await stopMember(outdated, limits.retireMs);
     }
   }
 
@@ -109,9 +113,8 @@ export class GatewayPool {
     const count = Math.max(this.#shares, hosts.length);
     this.#shares = count;
     const shares = Array.from({ length: count }, (_, index) => ({ index, count }));
-    for (const host of hosts.filter(
-      (each) => !this.#members.has(each) && !this.#paused.has(each),
-    )) {
+    for (const host of hosts) {
+      if (this.#members.has(host) || this.#paused.has(host)) continue;
       const taken = Array.from(this.#members.values(), ({ share }) => share);
       const free = shares.find((share) => !taken.some((other) => sharesClash(share, other)));
       if (free !== undefined) this.#members.set(host, this.#spawn(host, free));
@@ -175,8 +178,8 @@ export class GatewayPool {
 }
 
 /** Lets the requests in progress finish. A host that does not stop its gateway in time is killed. */
-async function stopMember({ child, exited }: Member): Promise<void> {
+async function stopMember({ child, exited }: Member, waitMs: number): Promise<void> {
   child.send({ kind: 'stop' });
-  if ((await waitAtMost(limits.stopMs, exited)) === null) child.kill();
+  if ((await waitAtMost(waitMs, exited)) === null) child.kill();
   await exited;
 }
