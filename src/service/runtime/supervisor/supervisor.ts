@@ -207,9 +207,13 @@ export class Supervisor {
   async #metricsOf(record: NodeRecord, waitMs = metricsWaitMs): Promise<readonly MetricObject[]> {
     if (record.phase !== 'up') return [];
     return new Promise((resolve) => {
-      this.#schedule(waitMs, () => resolve([]));
+      // This timer must survive a stop, because the gateways of other groups wait for the answer.
+      const cancel = systemClock.after(waitMs, () => resolve([]));
       const isRequested = record.onMetrics.length > 0;
-      record.onMetrics.push(resolve);
+      record.onMetrics.push((metrics) => {
+        cancel();
+        resolve(metrics);
+      });
       if (!isRequested) record.child?.send({ kind: 'metrics' });
     });
   }

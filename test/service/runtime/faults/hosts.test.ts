@@ -122,6 +122,14 @@ test(
   },
 );
 
+test('a scrape ends although its group is removed meanwhile', soak, async () => {
+  const cluster = await started('original');
+  cluster.signal('store:0', 'SIGSTOP');
+  const scraped = cluster.supervisor.metrics();
+  cluster.supervisor.killAll();
+  expect(JSON.stringify(await scraped)).not.toContain('"store:0"');
+});
+
 function pidsOf(...groups: readonly string[]): readonly number[] {
   const nodes: { pid: number }[] = groups.flatMap(
     (group) => JSON.parse(readFileSync(`data/groups/${group}/deployment.json`, 'utf8')).nodes,
