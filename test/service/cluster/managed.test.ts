@@ -35,12 +35,12 @@ async function operate(sandbox: Sandbox): Promise<void> {
   expect(await sets()).toEqual(['store-controller', 'store-host']);
   // Each node of this plan needs a machine to itself.
   const apart = await sandbox.run(`npx optimize store.ir --machines 5 --no-partition --out five.json
-    cluster/admin.sh apply - --replace g2 --replace g3 < five.json`);
+    cluster/admin.sh apply - < five.json`);
   expect(apart).toContain('runs in 1 group');
   expect(await sets()).toEqual([
     'store-controller',
-    'store-g4-batcher',
-    'store-g4-store',
+    'store-g5-batcher',
+    'store-g5-store',
     'store-host',
   ]);
   expect(await follow(sandbox, 'managed-resize')).toContain('runs in 2 groups');
