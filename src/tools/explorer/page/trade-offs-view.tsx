@@ -45,7 +45,13 @@ export function TradeOffsView({ plan, argument }: ViewProps) {
     y: { label: 'predicted thousand commands per second', zero: true, nice: true },
     marks: [
       Plot.ruleX(limit, { strokeDasharray: '4 3' }),
-      Plot.text(limit, { x: (x) => x, text: () => 'limit', frameAnchor: 'top', dy: -14 }),
+      Plot.text(limit, {
+        x: (x) => x,
+        text: () => 'limit',
+        frameAnchor: 'top',
+        textAnchor: 'start',
+        dy: -14,
+      }),
       Plot.line(frontier, { ...place, curve: 'step-after', stroke: 'var(--accent)' }),
       Plot.dot([selected], { ...place, r: 11, stroke: 'currentColor', strokeWidth: 2 }),
       Plot.text(frontier, {
