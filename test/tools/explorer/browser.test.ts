@@ -166,7 +166,7 @@ describe('in Chromium', integration, () => {
 
   test('the summary of a plan names its batches and groups', async () => {
     await open('raft.html');
-    await see(/The plan batches the commands of store and partitions store into 2 groups\./);
+    await see(/batches the commands of store, partitions store into 2 groups, and lets \d+ nodes/);
   });
 
   test.each([1280, 700])('a wide plan is whole in a window of %i pixels', async (width) => {
@@ -222,7 +222,8 @@ describe('in Chromium', integration, () => {
   test('the keyboard steps through the trace, and plumbing is folded at first', async () => {
     await open('paxos.html');
     await show('Trace');
-    await button(/Step 2/).focus();
+    await button(/Step 2/).press('Enter');
+    await region('After step 2').waitFor();
     await page.keyboard.press('ArrowRight');
     await see(/moves the work behind out from proposer to the new role proposerCollector/);
     await see('proposerCollector', region('After step 3'));
@@ -255,7 +256,8 @@ describe('in Chromium', integration, () => {
   });
 
   test('a plan that misses its target has the verdict of the command line', async () => {
-    await cli('explore', 'voting.ir', '--machines=4', '--target=900k', '--out', 'unfit.html');
+    writeFileSync('unfit.json', await cli('voting.ir', '--machines=4', '--target=900k', '--json'));
+    await cli('explore', 'unfit.json', '--out', 'unfit.html');
     await open('unfit.html');
     await see('no plan reaches 900 k/s on 4 machines', page.locator('h1'));
   });
