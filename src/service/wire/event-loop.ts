@@ -3,7 +3,7 @@
  * costs more than the tick that follows it. So the work shares as few turns of the event loop as it can.
  */
 
-import { performance } from 'node:perf_hooks';
+import { performance as thread } from 'node:perf_hooks';
 import type { Clock } from './stream.ts';
 
 /** Deferred calls that keep causing others yield to the network after this time. */
@@ -42,7 +42,7 @@ let spentIdleMs = 0;
  * A busy thread thus never blocks.
  */
 export function spendIdleTime(ms: number): boolean {
-  const idleMs = performance.nodeTiming.idleTime;
+  const idleMs = thread.nodeTiming.idleTime;
   if (idleMs - spentIdleMs < ms) return false;
   spentIdleMs = idleMs;
   return true;
