@@ -1,10 +1,10 @@
 /** What `peers.ts` and `failover.ts` share: Paxos over HTTP, and a load generator. */
+
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { Agent, request } from 'node:http';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,6 +12,7 @@ import { fileURLToPath } from 'node:url';
 import { defined } from '../src/base/assert.ts';
 import { parsePeers } from '../src/service/wire/peers.ts';
 import type { Address } from '../src/service/wire/stream.ts';
+import { freePort } from '../test/support/ports.ts';
 
 const cli = fileURLToPath(new URL('../dist/src/tools/cli/main.js', import.meta.url));
 const host = '127.0.0.1';
@@ -79,7 +80,7 @@ export class Lab {
 
   /** Starts `run` with its defaults, which include TLS, sessions and flushing to disk. */
   async serve(file: string, ...flags: readonly string[]): Promise<HttpStore> {
-    const [port = 0] = await freePorts(1);
+    const port = await freePort();
     const token = randomUUID();
     const args = [cli, 'run', file, `--folder=${dataFolder}`, `--http=${port}`, ...flags];
     const store: HttpStore = {
@@ -121,14 +122,6 @@ export class Lab {
       await Promise.all(running.map((child) => once(child, 'exit')));
     }
   }
-}
-
-export async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, host));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return ports;
 }
 
 /** Repeats `attempt` until it succeeds, and throws if it has not done so in time. */

@@ -1,9 +1,11 @@
 /** Builds the systems that `peers.ts` compares with, and starts three members of each. */
+
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { at } from '../../src/base/assert.ts';
-import { eventually, freePorts, type HttpStore, type Lab, post } from '../http-service.ts';
+import { freePort } from '../../test/support/ports.ts';
+import { eventually, type HttpStore, type Lab, post } from '../http-service.ts';
 
 /** The folder of each peer's Go module, its main package, and the module that it measures. */
 const peers = {
@@ -36,7 +38,7 @@ interface Member {
 }
 
 async function membersOf(peer: Peer): Promise<readonly Member[]> {
-  const ports = await freePorts(6);
+  const ports = await Promise.all(Array.from({ length: 6 }, freePort));
   return [0, 1, 2].map((index) => ({
     name: `${peer}-${index}`,
     port: at(ports, index),

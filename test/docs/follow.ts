@@ -6,11 +6,11 @@ import { appendFileSync, readFileSync, symlinkSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, onTestFinished } from 'vitest';
-import { freePort } from '../service/client/deployment.ts';
 import { compiledPath } from '../support/compiled.ts';
 import { root } from '../support/files.ts';
 import { mutated } from '../support/log-mutants.ts';
 import { type CodeBlock, codeBlocks, missingLines, shownCommands } from '../support/markdown.ts';
+import { freePort } from '../support/ports.ts';
 import { freshFolder } from '../tools/cli/support.ts';
 
 /**

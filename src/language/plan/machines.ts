@@ -229,21 +229,16 @@ function leastRepeating<M>(
     ...machines.slice(shift),
     ...machines.slice(0, shift),
   ]);
-  const meetings =
-    (isAlike: (resident: PlacedNode, node: PlacedNode) => boolean) =>
-    (rotation: readonly M[]): number => {
-      const counts = rotation.map((machine, index) => {
-        const node = at(at(peers, index), 0);
-        return nodesOn(machine).filter((each) => each.member === node.member && isAlike(each, node))
-          .length;
-      });
-      return sum(counts);
-    };
-  const inRole = meetings((resident, { role }) => resident.role === role);
-  const inGroup = meetings((resident, { group }) => resident.group === group);
+  // Counts the residents that share a member number, and their role or group, with the node that comes.
+  const meetings = (rotation: readonly M[], shared: 'role' | 'group'): number =>
+    rotation.flatMap((machine, index) => {
+      const node = at(at(peers, index), 0);
+      const namesakes = nodesOn(machine).filter(({ member }) => member === node.member);
+      return namesakes.filter((resident) => resident[shared] === node[shared]);
+    }).length;
   const order = inOrder<readonly M[]>(
-    by(inRole),
-    by((rotation) => -inGroup(rotation)),
+    by((rotation) => meetings(rotation, 'role')),
+    by((rotation) => -meetings(rotation, 'group')),
   );
   return at(sorted(rotations, order), 0);
 }

@@ -4,7 +4,7 @@ import { at, defined } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
 import { canonicalJson } from '../../base/digest.ts';
 import { bucketCount, groupOfBucket } from '../../language/ir/buckets.ts';
-import type { Catalog, Group, GroupHosts } from '../client/catalog.ts';
+import type { Catalog, Group } from '../client/catalog.ts';
 import { hostsOfDirectory, hostsOfGroup, type Placement } from './release.ts';
 
 type Files = Pick<Group, 'release' | 'interface'>;
@@ -24,18 +24,14 @@ export function withTarget(catalog: Catalog, staffing: Staffing): Catalog {
   const { placement } = staffing;
   const kept = catalog.groups.filter(({ id }) => staffing.kept.includes(id));
   const keptDirectory = kept.find((group) => group.isDirectory && suitsDirectory(group, placement));
-  const unmatched = new Set(kept.filter(({ isDirectory }) => !isDirectory));
+  const keptData = kept.filter(({ isDirectory }) => !isDirectory);
 
   // A new directory takes the first free number, and new data groups take the next ones.
   let nextGroup = catalog.nextGroup + (keptDirectory === undefined ? 1 : 0);
-  const data = Array.from({ length: staffing.groups }, (_, index): Group => {
-    const hosts = hostsOfGroup(placement, index);
-    const match = [...unmatched].find((group) => runsOn(group, hosts));
-    if (match === undefined)
-      return { id: nextGroup++, isDirectory: false, state: 'active', ...staffing.data, hosts };
-    unmatched.delete(match);
-    return match;
-  });
+  const data = matchPlaces(keptData, placement, staffing.groups).map(
+    ({ hosts, group }): Group =>
+      group ?? { id: nextGroup++, isDirectory: false, state: 'active', ...staffing.data, hosts },
+  );
   const directory: Group = keptDirectory ?? {
     id: catalog.nextGroup,
     isDirectory: true,
@@ -55,13 +51,19 @@ export function withTarget(catalog: Catalog, staffing: Staffing): Catalog {
 }
 
 /** Checks whether these data groups are on the hosts that the placement gives as many groups. */
-export function followPlacement(groups: readonly Group[], placement: Placement): boolean {
-  const planned = groups.map((_, index) => hostsOfGroup(placement, index));
-  return planned.every((hosts) => groups.some((group) => runsOn(group, hosts)));
+export function arePlacedAs(groups: readonly Group[], placement: Placement): boolean {
+  return matchPlaces(groups, placement, groups.length).every(({ group }) => group !== undefined);
 }
 
-function runsOn(group: Group, hosts: GroupHosts): boolean {
-  return canonicalJson(group.hosts) === canonicalJson(hosts);
+/** Returns the hosts of `count` groups, each with one of `running` that is on them. None is used twice. */
+function matchPlaces(running: readonly Group[], placement: Placement, count: number) {
+  const unmatched = new Set(running);
+  return Array.from({ length: count }, (_, index) => {
+    const hosts = hostsOfGroup(placement, index);
+    const group = [...unmatched].find((each) => canonicalJson(each.hosts) === canonicalJson(hosts));
+    if (group !== undefined) unmatched.delete(group);
+    return { hosts, group };
+  });
 }
 
 /** The directory is nearly idle, so it may stay on any of the plan's hosts. */

@@ -10,7 +10,7 @@ import { counted } from '../../base/counted.ts';
 import { rate } from '../../base/figures.ts';
 import { bucketCount } from '../../language/ir/buckets.ts';
 import { type Admin, activeGroups } from './admin.ts';
-import { balanced, followPlacement, groupLoads } from './assignment.ts';
+import { arePlacedAs, balanced, groupLoads } from './assignment.ts';
 import { intentOf, planChange, submitChange } from './change.ts';
 import { type Release, type Target, withSpread } from './release.ts';
 import { readStatus, type Status } from './status.ts';
@@ -147,7 +147,7 @@ export class Autoscaler {
     const groups = servingIn(status).length;
     const staying =
       target.release.text === release.text &&
-      followPlacement(activeGroups(listing.catalog), target.placement)
+      arePlacedAs(activeGroups(listing.catalog), target.placement)
         ? Math.min(groups / target.groups, target.groups / groups)
         : 0;
     const now = { capacity, processes: groups * release.processes };

@@ -1,5 +1,6 @@
 /** Works out what it takes to bring a deployment to a plan, checks that, and hands it to the controller. */
 
+import { sum } from '../../base/collections.ts';
 import { canonicalJson } from '../../base/digest.ts';
 import { bucketCount } from '../../language/ir/buckets.ts';
 import { type Catalog, groupName, type Listing } from '../client/catalog.ts';
@@ -7,12 +8,13 @@ import { type Admin, filesOf, packed } from './admin.ts';
 import { withTarget } from './assignment.ts';
 import { Refusal } from './release.ts';
 import { requireHosts } from './room.ts';
-import { type GroupStatus, readStatus } from './status.ts';
+import { type GroupStatus, readStatus, type Status } from './status.ts';
 import { requireSameProgram } from './upgrade.ts';
 import { tryUpgrade, type UpgradeRequest } from './upgrade-trial.ts';
 
 /** A process that is down for this long counts as gone. The supervisor restarts one sooner. */
 const goneMs = 6000;
+const looksMax = 4;
 
 export interface ChangeRequest extends UpgradeRequest {
   /** The names of groups to replace although all their members respond. */
@@ -32,7 +34,10 @@ export interface Change extends ChangeRequest {
 export async function planChange(admin: Admin, request: ChangeRequest): Promise<Change> {
   const { target, replace, mapping } = request;
   requireSameProgram(await admin.activeRelease(await admin.read()), target.release);
-  const found = await examine(admin);
+  const found = await examine(
+    () => readStatus(admin, 0),
+    (ms) => admin.pause(ms),
+  );
   const before = await admin.read();
   const { catalog } = before;
   // A group that is gone is no error, so that the same command can be run again.
@@ -119,14 +124,29 @@ export function intentOf({ groups, nextGroup, wanted, mapping }: Catalog): strin
   return canonicalJson([active, nextGroup, wanted, mapping ?? null]);
 }
 
-/** Looks twice, so that a member that is only restarting does not get its group replaced. */
-async function examine(admin: Admin): Promise<readonly GroupStatus[]> {
-  const first = await readStatus(admin, 0);
+/**
+ * Looks again after a pause, so that a member that is only restarting does not get its group replaced.
+ * The members of a stopping host go down one by one, so a newly found one earns another look.
+ */
+export async function examine(
+  look: () => Promise<Status>,
+  pause: Admin['pause'],
+): Promise<readonly GroupStatus[]> {
+  const first = await look();
   if (first.verdict === 'healthy' || first.verdict === 'changing') return first.groups;
-  await admin.pause(goneMs);
-  return (await readStatus(admin, 0)).groups.map((group) => {
-    const earlier = first.groups.find(({ id }) => id === group.id)?.measured.down ?? [];
-    const down = group.measured.down.filter((name) => earlier.includes(name));
-    return { ...group, measured: { ...group.measured, down } };
-  });
+  for (let earlier = first.groups, looks = 2; ; looks++) {
+    await pause(goneMs);
+    const { groups } = await look();
+    const confirmed = groups.map((group) => {
+      const wereDown = earlier.find(({ id }) => id === group.id)?.measured.down ?? [];
+      const down = group.measured.down.filter((name) => wereDown.includes(name));
+      return { ...group, measured: { ...group.measured, down } };
+    });
+    if (countDown(confirmed) === countDown(groups) || looks === looksMax) return confirmed;
+    earlier = groups;
+  }
+}
+
+function countDown(groups: readonly GroupStatus[]): number {
+  return sum(groups.map(({ measured }) => measured.down.length));
 }

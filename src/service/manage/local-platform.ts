@@ -19,6 +19,7 @@ import { type CompiledRelease, compileApart } from './compile-apart.ts';
 import { type GroupRecord, isDirectory, Platform } from './platform.ts';
 import { deleteRecordFile, diskBytesOf, readRecordFiles, writeRecordFile } from './record-files.ts';
 import type { Release } from './release.ts';
+import { ownerOfHosts } from './release.ts';
 import { hasRoom } from './room.ts';
 
 export class LocalPlatform extends Platform {
@@ -104,14 +105,14 @@ export class LocalPlatform extends Platform {
     const program = withParameters(shared, { [release.identityParameter]: identity });
     if (this.#isStopping) throw new Error('the deployment is stopping');
     makeFolder(join(folder, 'logs'), 0o700);
-    const pool = hosts.pool === 'own' ? id : hosts.pool;
+    const owner = ownerOfHosts(id, hosts);
     const supervisor = new Supervisor(program, {
       ...this.#options,
       folder: this.#folderOf(id),
       seed: seed + 1000 * id,
       places: release.places,
       portBase: portBase === null ? null : portBase + this.#portsUsed,
-      hostOf: this.#hosts.place(hosts.colocation, pool === 'shared' ? null : groupName(pool)),
+      hostOf: this.#hosts.place(hosts.colocation, owner === null ? null : groupName(owner)),
       group: {
         name: groupName(id),
         authority: this.authority,

@@ -67,6 +67,12 @@ export function hostsOfDirectory(placement: Placement, firstGroup: number): Grou
   return { colocation: placement.directory, pool: placement.isShared ? 'shared' : firstGroup };
 }
 
+/** Returns the number of the group whose hosts group `id` runs on, or null if all groups share them. */
+export function ownerOfHosts(id: number, { pool }: GroupHosts): number | null {
+  if (pool === 'shared') return null;
+  return pool === 'own' ? id : pool;
+}
+
 export function withSpread(target: Target, spread: Spread | undefined): Target {
   return {
     ...target,

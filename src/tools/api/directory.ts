@@ -42,12 +42,11 @@ export function directoryFor({ plan }: PlanDocument): ExpandedProgram {
   return loadDirectory(Math.min(...(plan.groups ?? []).map(({ tolerates }) => tolerates)));
 }
 
-export const otherDirectory =
-  'its directory differs from the one that this compiler ships; optimize the program again';
-
 /** Like `directoryFor`, but returns the reason if the plan holds another text. */
 export function directoryIn(document: PlanDocument): Result<ExpandedProgram, string> {
   const shipped = directoryFor(document);
   if (shipped.text === document.directory) return ok(shipped);
-  return err(otherDirectory);
+  return err(
+    'its directory differs from the one that this compiler ships; optimize the program again',
+  );
 }

@@ -25,12 +25,12 @@ import {
 import { describeService } from '../../service/client/describe.ts';
 import { type Release, type Target, withSpread } from '../../service/manage/release.ts';
 import { clausePlaces } from './clause-places.ts';
-import { directoryIn, type ExpandedProgram, loadDirectory } from './directory.ts';
+import { directoryFor, type ExpandedProgram, loadDirectory } from './directory.ts';
 import { readShipped } from './import-files.ts';
 import type { Texts } from './load.ts';
 import { placementOf } from './placement.ts';
 
-/** Returns the reason if the plan can only have a fixed deployment. */
+/** Returns the reason if the plan can only have a fixed deployment. The directory is the shipped one. */
 export function targetOfPlan(texts: Texts, document: PlanDocument): Target | string {
   const { original, running, base } = texts;
   const { design, ir, plan, cost } = document;
@@ -43,8 +43,7 @@ export function targetOfPlan(texts: Texts, document: PlanDocument): Target | str
     return 'its plan has no buckets; optimize the program again';
   }
   if (cost.routeClients) return 'its clients address partitions; optimize without --route-clients';
-  const directory = directoryIn(document);
-  if (directory.kind === 'err') return directory.error;
+  const directory = directoryFor(document);
   const groups = plan.groups?.[0]?.count ?? 1;
   const isShared = running.program.hosts !== undefined;
   const options = { text: ir, sharesHosts: isShared && groups === 1 };
@@ -53,8 +52,8 @@ export function targetOfPlan(texts: Texts, document: PlanDocument): Target | str
     release: releaseOf({ original, running, base }, options),
     groups,
     capacity: plan.predicted.throughput,
-    directory: releaseOfExpansion(directory.value),
-    placement: placementOf(service, directory.value.base.program, { isShared, loads: plan.roles }),
+    directory: releaseOfExpansion(directory),
+    placement: placementOf(service, directory.base.program, { isShared, loads: plan.roles }),
   };
   const zones = bindingPlacement(document)?.map(({ zone }) => zone);
   return withSpread(target, zones && { machines: zones.length, zones: new Set(zones).size });

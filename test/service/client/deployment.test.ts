@@ -1,4 +1,5 @@
 /** The gateway, the emitted module and a Python client against real deployments with TLS. */
+
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { get } from 'node:https';
@@ -10,9 +11,10 @@ import { routeHash } from '../../../src/engine/exec/route.ts';
 import { keyOfFact } from '../../../src/engine/exec/value.ts';
 import { type ClientError, connect, type Service } from '../../../src/service/client/index.ts';
 import { root } from '../../support/files.ts';
+import { freePort } from '../../support/ports.ts';
 import { integration, soak } from '../../support/tiers.ts';
 import { freshFolder, run } from '../../tools/cli/support.ts';
-import { freePort, start } from './deployment.ts';
+import { start } from './deployment.ts';
 import { card, directoryFile } from './support.ts';
 
 const files = { peers: 'd/peers.json', credentials: 'd/credentials/clients/client' };

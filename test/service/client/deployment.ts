@@ -1,14 +1,12 @@
 /** Starts commands that keep running, such as `run` and `gateway`, as child processes. */
 
 import { spawn } from 'node:child_process';
-import { randomInt } from 'node:crypto';
-import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { resolve as resolvePath } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
 import { compiledPath } from '../../support/compiled.ts';
+import { freePort } from '../../support/ports.ts';
 
 export interface Running {
   /** Standard output and standard error so far. */
@@ -43,18 +41,6 @@ export function start(
     }
     void exited.then((status) => reject(new Error(`exit status ${status}: ${text}`)));
   });
-}
-
-/** The port lies below the ephemeral range, where a node could take it before its user does. */
-export async function freePort(): Promise<number> {
-  const port = randomInt(20_000, 32_000);
-  const server = createServer().listen(port, '127.0.0.1');
-  const isFree = await once(server, 'listening').then(
-    () => true,
-    () => false,
-  );
-  await new Promise((resolve) => server.close(resolve));
-  return isFree ? port : freePort();
 }
 
 export const deploymentToken: string = 'a'.repeat(64);

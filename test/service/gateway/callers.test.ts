@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { authenticator, tokenOf } from '../../../src/service/gateway/tokens.ts';
 import { root } from '../../support/files.ts';
+import { freePort } from '../../support/ports.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
 import { freshFolder, run } from '../../tools/cli/support.ts';
-import { deploymentToken, freePort, gatewayAt, served, start } from '../client/deployment.ts';
+import { deploymentToken, gatewayAt, served, start } from '../client/deployment.ts';
 
 beforeEach(() => void freshFolder());
 

@@ -1,8 +1,10 @@
 /** The request ids of a gateway come from the log, so its wall clock does not matter. */
+
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { freePort } from '../../support/ports.ts';
 import { soak } from '../../support/tiers.ts';
 import { freshFolder } from '../../tools/cli/support.ts';
-import { freePort, start } from '../client/deployment.ts';
+import { start } from '../client/deployment.ts';
 
 const token = 't';
 const dayMs = 24 * 60 * 60 * 1000;

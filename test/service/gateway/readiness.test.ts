@@ -11,10 +11,11 @@ import { nodeMetrics } from '../../../src/service/runtime/metrics.ts';
 import type { NodeStatus } from '../../../src/service/runtime/status.ts';
 import type { PeerEntry } from '../../../src/service/wire/peers.ts';
 import { load } from '../../engine/verify/support.ts';
+import { freePort } from '../../support/ports.ts';
 import { shipped } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 import { freshFolder } from '../../tools/cli/support.ts';
-import { freePort, start } from '../client/deployment.ts';
+import { start } from '../client/deployment.ts';
 import { setUp } from './support.ts';
 
 test('a node is absent if it is unready, silent or unreachable', async () => {

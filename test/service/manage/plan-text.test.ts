@@ -18,11 +18,12 @@ import { spread, withTarget } from '../../../src/service/manage/assignment.ts';
 import {
   hostsOfDirectory,
   hostsOfGroup,
+  ownerOfHosts,
   type Placement,
 } from '../../../src/service/manage/release.ts';
 import { defaultClients } from '../../../src/service/runtime/authority.ts';
 import { loadPlan } from '../../../src/tools/api/load.ts';
-import { refuseOtherDirectory, targetOf } from '../../../src/tools/cli/input/target.ts';
+import { targetOf } from '../../../src/tools/cli/input/target.ts';
 import { checkedOf, readImport } from '../../support/protocols.ts';
 import { designed, loadService } from '../../support/services.ts';
 import { soak } from '../../support/tiers.ts';
@@ -97,14 +98,13 @@ test.for<[string, OptimizeOptions]>([
       (_, index) => [index + 2, hostsOfGroup(placement, index)] as const,
     ),
     [1, hostsOfDirectory(placement, 2)] as const,
-  ].flatMap(([id, { colocation, pool }]) =>
-    colocation.map((host) => `${pool === 'own' ? id : pool} ${host}`),
-  );
+  ].flatMap(([id, each]) => each.colocation.map((host) => `${ownerOfHosts(id, each)} ${host}`));
   expect(new Set(hosts).size).toBe(hostsOf(document.plan.placement ?? []).length);
   expect(new Set(placement.directory).size).toBe(3);
 
   const edited = { ...plan, document: { ...document, directory: `${document.directory} ` } };
-  expect(refuseOtherDirectory(await targetOf(edited), 'plan.json')).not.toBeNull();
+  const refused = await targetOf(edited, 'plan.json');
+  expect(JSON.stringify(refused)).toContain('plan.json: `directory` is another text');
 });
 
 test('a plan with more groups keeps those that run', soak, async () => {

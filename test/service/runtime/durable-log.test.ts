@@ -13,7 +13,7 @@ import { crc32c } from '../../../src/service/runtime/log/crc32c.ts';
 import { type Disk, folderDisk } from '../../../src/service/runtime/log/disk.ts';
 import { type Durability, DurableLog } from '../../../src/service/runtime/log/durable-log.ts';
 import { LOG_MAGIC } from '../../../src/service/runtime/log/log-files.ts';
-import { scanRecords } from '../../../src/service/runtime/log/record.ts';
+import { RECORD_HEADER, scanRecords, sealRecord } from '../../../src/service/runtime/log/record.ts';
 import { viewOf } from '../../../src/service/wire/byte-writer.ts';
 import { factCodec } from '../../../src/service/wire/fact-codec.ts';
 import { type MemoryDisk, memoryDisk } from './support/memory-disk.ts';
@@ -344,6 +344,18 @@ describe('a damaged log', () => {
       const { image, truncated } = new Writer(diskWith(bytes), 'each');
       expect(image.size).toBe(missing === 0 ? 3 : 2);
       expect(truncated === null).toBe(missing === 0 || missing === 2 ** sectors - 1);
+    }
+  });
+
+  test('a flipped bit in the last record is corruption, wherever that record starts', () => {
+    // The first byte of this record is 0, because its payload has 256 bytes.
+    const record = Buffer.alloc(RECORD_HEADER + 256, 1);
+    sealRecord(record, 0, record.length);
+    record[100] = 3;
+    for (let at = 0; at < 512; at++) {
+      const file = Buffer.concat([Buffer.alloc(at), record, reserve]);
+      const read = (from: number, length: number): Buffer => file.subarray(from, from + length);
+      expect([...scanRecords(read, at)]).toMatchObject([{ kind: 'corrupt', at }]);
     }
   });
 

@@ -84,8 +84,10 @@ function recordAt(view: DataView, at: number): RecordCheck {
 function classifyDamage(bytes: Buffer, at: number, kind: 'short' | 'header' | 'payload'): Scanned {
   const evidence = findLaterRecord(viewOf(bytes), at);
   if (evidence !== null) return { kind: 'corrupt', at, reason: evidence };
-  const length = RECORD_HEADER + (kind === 'payload' ? viewOf(bytes).getUint32(0, true) : 0);
-  if (kind === 'short' || hasEmptySector(bytes, at, length)) return { kind: 'torn', at };
+  // An intact header has lost no sector, even if its part of one is all zeros.
+  const from = kind === 'payload' ? RECORD_HEADER : 0;
+  const to = RECORD_HEADER + (kind === 'payload' ? viewOf(bytes).getUint32(0, true) : 0);
+  if (kind === 'short' || hasEmptySector(bytes, at, from, to)) return { kind: 'torn', at };
   return { kind: 'corrupt', at, reason: 'the record is complete but its checksum is wrong' };
 }
 
@@ -108,14 +110,12 @@ function findLaterRecord(view: DataView, at: number): string | null {
 }
 
 /**
- * Checks the sectors of the first `length` bytes. One that a crash has kept from being written reads as
- * zeros, from the start of the record on.
+ * Checks the sectors that hold the bytes [from, to) of the record. One that a crash has kept from being
+ * written reads as zeros, from the start of the record on.
  */
-function hasEmptySector(bytes: Buffer, at: number, length: number): boolean {
-  for (let start = 0; start < length; ) {
-    const end = start - ((at + start) % sectorBytes) + sectorBytes;
-    if (isZero(bytes.subarray(start, end))) return true;
-    start = end;
+function hasEmptySector(bytes: Buffer, at: number, from: number, to: number): boolean {
+  for (let start = from - ((at + from) % sectorBytes); start < to; start += sectorBytes) {
+    if (isZero(bytes.subarray(Math.max(0, start), start + sectorBytes))) return true;
   }
   return false;
 }

@@ -49,7 +49,7 @@ import { type Failure, inputError } from '../failure.ts';
 import { readExterns } from '../input/dfir-engine.ts';
 import { checkWritableFolder, exists, isDirectory, writeFailure } from '../input/files.ts';
 import { colocationOf } from '../input/read-program.ts';
-import { refuseOtherDirectory, targetOf } from '../input/target.ts';
+import { targetOf } from '../input/target.ts';
 import { commandMessages } from '../messages.ts';
 import { readEngine } from '../options/engine.ts';
 import {
@@ -128,9 +128,9 @@ export async function emitDeployment(
   }
   const functionsFile =
     flags.functions === undefined ? null : `functions${extname(flags.functions)}`;
-  const first = await firstTarget(format, plan, flags);
-  const outdated = refuseOtherDirectory(first, plan.file);
-  if (outdated !== null) return err(outdated);
+  const target = await firstTarget(format, plan, flags);
+  if (target.kind === 'err') return target;
+  const first = target.value;
   const autoscaling = await readAutoscaleFlags(flags, first);
   if (autoscaling.kind === 'err') return autoscaling;
   const { autoscale, machines, model } = flags;
@@ -196,14 +196,16 @@ async function firstTarget(
   format: DeploymentFormat,
   plan: LoadedPlan,
   flags: DeploymentFlags,
-): Promise<Target | string> {
-  if (flags.fixed) return '--fixed says so';
-  if (flags.engine === 'dfir') return 'it runs on the DFIR engine';
-  const first = await targetOf(plan);
-  if (typeof first === 'string' || format !== 'compose') return first;
+): Promise<Result<Target | string, Failure>> {
+  if (flags.fixed) return ok('--fixed says so');
+  if (flags.engine === 'dfir') return ok('it runs on the DFIR engine');
+  const target = await targetOf(plan, plan.file);
+  if (target.kind === 'err' || typeof target.value === 'string' || format !== 'compose')
+    return target;
+  const first = target.value;
   const hosts = plan.program.hosts?.length ?? first.groups * first.release.processes;
   const fits = new Set(first.placement.directory).size <= hosts;
-  return fits ? first : 'its directory needs more hosts than it has';
+  return ok(fits ? first : 'its directory needs more hosts than it has');
 }
 
 function controlledFiles(

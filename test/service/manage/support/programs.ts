@@ -34,9 +34,10 @@ workload {
 }`;
 
 export async function managed(plan: Deployable): Promise<Target> {
-  const target = await targetOf(plan);
-  if (typeof target === 'string') throw new Error(target);
-  return target;
+  const target = await targetOf(plan, 'plan.json');
+  if (target.kind === 'err' || typeof target.value === 'string')
+    throw new Error(JSON.stringify(target));
+  return target.value;
 }
 
 const targets = new Map<string, Promise<Target>>();

@@ -11,7 +11,12 @@ import {
 } from '../../../../service/manage/admin.ts';
 import { type Change, planChange, submitChange } from '../../../../service/manage/change.ts';
 import { moveText } from '../../../../service/manage/controller.ts';
-import { Refusal, type Target, withGroups } from '../../../../service/manage/release.ts';
+import {
+  ownerOfHosts,
+  Refusal,
+  type Target,
+  withGroups,
+} from '../../../../service/manage/release.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { inputError, reportFailure } from '../../failure.ts';
@@ -55,7 +60,9 @@ export function applyCommand(
       functions: admin.functions,
     });
     if (read.kind === 'err') return reportFailure(terminal, read.error, false);
-    const planned = await targetOf(read.value);
+    const found = await targetOf(read.value, file);
+    if (found.kind === 'err') return reportFailure(terminal, found.error, false);
+    const planned = found.value;
     if (typeof planned === 'string')
       throw new Refusal(`${file} cannot be applied, because ${planned}`);
     const target = withGroups(planned, groups ?? planned.groups);
@@ -124,8 +131,8 @@ function printChange(out: Stream, { before, after, found, target, notes }: Chang
 }
 
 function hostCount(catalog: Catalog): number {
-  const names = activeGroups(catalog).flatMap(({ id, hosts: { pool, colocation } }) =>
-    colocation.map((host) => `${pool === 'own' ? id : pool} ${host}`),
+  const names = activeGroups(catalog).flatMap(({ id, hosts }) =>
+    hosts.colocation.map((host) => `${ownerOfHosts(id, hosts)} ${host}`),
   );
   return new Set(names).size;
 }

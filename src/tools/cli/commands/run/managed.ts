@@ -8,7 +8,7 @@ import { clientRoles } from '../../../../language/ir/schema.ts';
 import { groupName, NOBODY } from '../../../../service/client/catalog.ts';
 import { openDirectory } from '../../../../service/client/connect.ts';
 import { Admin, activeGroups, pendingBuckets } from '../../../../service/manage/admin.ts';
-import { followPlacement } from '../../../../service/manage/assignment.ts';
+import { arePlacedAs } from '../../../../service/manage/assignment.ts';
 import { Autoscaler } from '../../../../service/manage/autoscale.ts';
 import { planChange, submitChange } from '../../../../service/manage/change.ts';
 import { Controller } from '../../../../service/manage/controller.ts';
@@ -171,7 +171,7 @@ export class ManagedRun implements Running {
       return;
     }
     if (running.code === code) replaceFile(file, code);
-    const isPlaced = followPlacement(activeGroups(listing.catalog), first.placement);
+    const isPlaced = arePlacedAs(activeGroups(listing.catalog), first.placement);
     if (running.code !== code || groups !== first.groups || !isPlaced) {
       report(
         `${folder} resumes with its own plan, which differs from this one. \`optimize apply\` changes it`,

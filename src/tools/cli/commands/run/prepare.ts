@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { counted } from '../../../../base/counted.ts';
 import type { Diagnostic } from '../../../../base/diagnostic.ts';
+import { ok } from '../../../../base/result.ts';
 import type { ClausePlaces } from '../../../../engine/exec/fault.ts';
 import type { Program } from '../../../../language/ir/program.ts';
 import { isReplicated } from '../../../../language/ir/schema.ts';
@@ -19,7 +20,7 @@ import { inputError, printError, reportFailure, showDiagnostics } from '../../fa
 import { obtainEngine } from '../../input/dfir-engine.ts';
 import { colocationOf, readDeployable } from '../../input/read-program.ts';
 import { timestamp } from '../../input/saved-runs.ts';
-import { refuseOtherDirectory, targetOf } from '../../input/target.ts';
+import { targetOf } from '../../input/target.ts';
 import { commandMessages } from '../../messages.ts';
 import { type AutoscaleSettings, readAutoscaleFlags } from '../manage/autoscale-flags.ts';
 import { type HttpSettings, prepareHttp } from './http.ts';
@@ -65,9 +66,10 @@ export async function prepare(
   const binary = engine === 'node' ? null : await obtainEngine(context, program, functionsFile);
   if (binary?.kind === 'err') return reportFailure(terminal, binary.error, flags.json);
   const folder = options.value.folder ?? freshFolder(program.name);
-  const first = whyRunFixed(flags, folder) ?? (await targetOf(read.value));
-  const outdated = refuseOtherDirectory(first, file);
-  if (outdated !== null) return reportFailure(terminal, outdated, flags.json);
+  const whyFixed = whyRunFixed(flags, folder);
+  const target = whyFixed === null ? await targetOf(read.value, file) : ok(whyFixed);
+  if (target.kind === 'err') return reportFailure(terminal, target.error, flags.json);
+  const first = target.value;
   if (typeof first === 'string' && existsSync(join(folder, 'groups'))) {
     const problem = `${folder} holds a managed deployment. This one is fixed, because ${first}`;
     printError(terminal, problem, flags.json);
