@@ -10,6 +10,7 @@ import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { defer, systemClock } from '../wire/event-loop.ts';
 import { LocalNetwork } from '../wire/local-network.ts';
 import { type SocketHandle, wallClockMs } from '../wire/sockets.ts';
+import { type BridgeMessage, ThreadBridge } from '../wire/thread-bridge.ts';
 import {
   CHILD_FLAG,
   type FromHost,
@@ -147,6 +148,7 @@ class HostedNode {
 }
 
 function handleControlMessage({ node, message }: ToHost, socket?: unknown): void {
+  if (message.kind === 'start') startReports(message);
   const sidecar = sidecars.get(node);
   if (message.kind === 'shrink') {
     shrinkHeap();
@@ -178,7 +180,8 @@ async function stopSidecar(node: number): Promise<void> {
 }
 
 async function runInThread(node: number, message: StartNode): Promise<void> {
-  const thread = new NodeThread(HOST_ENTRY, node, message, sendToSupervisor);
+  const owner = { entry: HOST_ENTRY, network, onMessage: sendToSupervisor };
+  const thread = new NodeThread(owner, node, message);
   threads.set(node, thread);
   await thread.ended;
   threads.delete(node);
@@ -186,13 +189,13 @@ async function runInThread(node: number, message: StartNode): Promise<void> {
 }
 
 /** One timer serves all nodes, because waking up is most of what an idle host costs. */
-function startReports({ message }: ToHost): void {
-  if (isReporting || message.kind !== 'start') return;
+function startReports({ statusMs }: StartNode): void {
+  if (isReporting) return;
   isReporting = true;
   setInterval(() => {
     const usage = readUsage();
     for (const node of nodes.values()) node.report(usage);
-  }, message.statusMs).unref();
+  }, statusMs).unref();
 }
 
 async function stopAndExit(): Promise<void> {
@@ -210,13 +213,20 @@ async function reportBug(thrown: unknown): Promise<void> {
   process.exit(1);
 }
 
-function serve(supervisor: NodeJS.Process | MessagePort): void {
+function listenToProcess(): void {
   // Each node unlocks its folder when the process exits.
   process.setMaxListeners(0);
-  supervisor.on('message', startReports);
-  supervisor.on('message', handleControlMessage);
   process.on('uncaughtException', reportBug);
   process.on('unhandledRejection', reportBug);
+}
+
+function serveAsThread(host: MessagePort): void {
+  const post = (message: BridgeMessage): void => host.postMessage(message);
+  const bridge = new ThreadBridge({ network, clock: systemClock, post, side: 1 });
+  listenToProcess();
+  host.on('message', (sent: ToHost | BridgeMessage) =>
+    'bridge' in sent ? bridge.handle(sent) : handleControlMessage(sent),
+  );
 }
 
 export interface OwnHost {
@@ -230,17 +240,14 @@ export function becomeHost(onMessage: (message: FromHost) => void): OwnHost {
   setFlagsFromString(v8Flags);
   // Each node unlocks its folder when the process exits.
   process.setMaxListeners(0);
-  const send = (message: ToHost): void => {
-    startReports(message);
-    handleControlMessage(message);
-  };
-  return { send, network };
+  return { send: handleControlMessage, network };
 }
 
-if (parentPort !== null && workerData instanceof Int32Array) serve(parentPort);
+if (parentPort !== null && workerData instanceof Int32Array) serveAsThread(parentPort);
 else if (process.argv[2] === CHILD_FLAG && process.send !== undefined) {
   setFlagsFromString(v8Flags);
-  serve(process);
+  listenToProcess();
+  process.on('message', handleControlMessage);
   process.on('disconnect', () => process.exit(0));
   process.on('SIGTERM', stopAndExit);
   // Ctrl-C reaches the whole process group. Only the supervisor acts on it.

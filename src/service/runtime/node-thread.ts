@@ -8,6 +8,8 @@ import { expressionsOf } from '../../language/ir/pattern.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
 import { calledFunctions, isEmbedded } from '../../language/ir/schema.ts';
 import { systemClock } from '../wire/event-loop.ts';
+import type { LocalNetwork } from '../wire/local-network.ts';
+import { type BridgeMessage, ThreadBridge } from '../wire/thread-bridge.ts';
 import type { FromHost, NodeCommand, Shrink, StartNode, ToHost } from './control.ts';
 import { unlockFolder } from './folder-lock.ts';
 import { type Logger, newLogger } from './logger.ts';
@@ -23,7 +25,15 @@ export function callsEmbeddedCode(program: Program, { clauses }: Role): boolean 
   return [...called].some((name) => isEmbedded(program, name));
 }
 
-/** The thread runs `entry` as a host with one node. Its `workerData` is the counter of calls. */
+/** The host of a thread. */
+export interface ThreadOwner {
+  /** The module that the thread runs. */
+  readonly entry: string;
+  readonly network: LocalNetwork;
+  readonly onMessage: (sent: FromHost) => void;
+}
+
+/** The thread is a host with one node. Its `workerData` is the counter of calls. */
 export class NodeThread {
   /** Resolves once the thread is gone, with its sockets, its files and its lock. */
   readonly ended: Promise<void>;
@@ -33,17 +43,22 @@ export class NodeThread {
   readonly #calls = newCallCounter();
   #cancelLook: () => void = () => undefined;
 
-  constructor(entry: string, id: number, start: StartNode, onMessage: (sent: FromHost) => void) {
+  constructor({ entry, network, onMessage }: ThreadOwner, id: number, start: StartNode) {
     this.#id = id;
     this.#logger = newLogger(start.label, systemClock);
     this.#worker = new Worker(entry, { workerData: this.#calls })
-      .on('message', (sent: FromHost) => {
-        if (sent.message === null) void this.#worker.terminate();
+      .on('message', (sent: FromHost | BridgeMessage) => {
+        if ('bridge' in sent) bridge.handle(sent);
+        else if (sent.message === null) void this.#worker.terminate();
         else onMessage(sent);
       })
       .on('error', ({ message }) => this.#logger.error({}, message));
+    // The bridge shares the port of the commands, so a listener is known before its address is.
+    const post = (message: BridgeMessage): void => this.#worker.postMessage(message);
+    const bridge = new ThreadBridge({ network, clock: systemClock, post, side: 0 });
     this.ended = new Promise((resolve) => this.#worker.on('exit', resolve)).then(() => {
       this.#cancelLook();
+      bridge.close();
       unlockFolder(start.settings.folder);
     });
     this.handle(start);

@@ -13,15 +13,29 @@ import {
   type StreamEvents,
 } from './stream.ts';
 
+type Watcher = (address: Address, isListening: boolean) => void;
+
 export class LocalNetwork {
   /** By printed address. */
-  readonly #listeners = new Map<string, Accept>();
+  readonly #listeners = new Map<string, { readonly address: Address; readonly accept: Accept }>();
+  readonly #watchers = new Set<Watcher>();
 
   /** Takes the connections of this host to an address. Returns the function that stops it. */
   listen(address: Address, accept: Accept): () => void {
     const key = printAddress(address);
-    this.#listeners.set(key, accept);
-    return () => void this.#listeners.delete(key);
+    this.#listeners.set(key, { address, accept });
+    for (const watcher of this.#watchers) watcher(address, true);
+    return () => {
+      this.#listeners.delete(key);
+      for (const watcher of this.#watchers) watcher(address, false);
+    };
+  }
+
+  /** Reports the present listeners, and then every change. Returns the function that stops it. */
+  watch(watcher: Watcher): () => void {
+    for (const { address } of this.#listeners.values()) watcher(address, true);
+    this.#watchers.add(watcher);
+    return () => void this.#watchers.delete(watcher);
   }
 
   /**
@@ -29,20 +43,29 @@ export class LocalNetwork {
    * otherwise. `identities` are those of the caller's certificate, or null if it has none.
    */
   dialer(remote: Dial, identities: readonly string[] | null): Dial {
-    return (address, events, node) => {
-      const accept = this.#listeners.get(printAddress(address));
-      if (accept === undefined) return remote(address, events, node);
-      const connection = new LocalConnection();
-      // A listener may refuse at once, and the caller does not know its stream yet.
-      defer(() => {
-        if (connection.isClosed) events.onClosed();
-        else {
-          connection.open(events, accept(connection.server, identities));
-          events.onOpen();
-        }
-      });
-      return connection.client;
-    };
+    return (address, events, node) =>
+      this.connect(address, identities, events) ?? remote(address, events, node);
+  }
+
+  /** Returns null if this host does not listen at the address. */
+  connect(
+    address: Address,
+    identities: readonly string[] | null,
+    events: Parameters<Dial>[1],
+  ): Stream | null {
+    const key = printAddress(address);
+    if (!this.#listeners.has(key)) return null;
+    const connection = new LocalConnection();
+    // A listener may refuse at once, and the caller does not know its stream yet.
+    defer(() => {
+      const listener = this.#listeners.get(key);
+      if (connection.isClosed || listener === undefined) events.onClosed();
+      else {
+        connection.open(events, listener.accept(connection.server, identities));
+        events.onOpen();
+      }
+    });
+    return connection.client;
   }
 }
 

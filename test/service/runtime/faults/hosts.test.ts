@@ -1,6 +1,6 @@
 /** Nodes that share their processes: what they share, and what fails together. */
 
-import { mkdtempSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -136,6 +136,17 @@ function pidsOf(...groups: readonly string[]): readonly number[] {
   );
   return [...new Set(nodes.map(({ pid }) => pid))].toSorted();
 }
+
+test('the thread of a class needs no socket to reach its host', soak, async () => {
+  freshFolder();
+  writeFileSync(
+    'count.ts',
+    'export default class Count { private n = 0; next(): number { return ++this.n; } }',
+  );
+  const { post } = await served('count.ts', '--tolerate=1');
+  expect(await post('next', { key: 'a' })).toMatchObject({ result: 1 });
+  expect(pidsOf('g2').map(connectionsToItself)).toEqual([0, 0, 0]);
+});
 
 test(
   '`apply` starts groups inside the hosts that exist, and frees the old ones',
