@@ -4,7 +4,7 @@ import { sum } from '../../base/collections.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { bucketCount } from '../ir/buckets.ts';
 import { type Design, designOf } from '../ir/design.ts';
-import type { Program } from '../ir/program.ts';
+import type { Program, Role } from '../ir/program.ts';
 import { isReplicated } from '../ir/schema.ts';
 import { membersOf } from '../ir/size.ts';
 import type { Bucketing } from './buckets.ts';
@@ -43,21 +43,24 @@ export function onlyRoleOf({ roles }: Program): string | null {
 }
 
 /**
- * Each member without a log gets one bucket, and the replicated roles share the others. If there are
- * none, the last member gets those too, so that a later version can replicate its role.
+ * The roles that have a log or can get one share the buckets, so a change of logs leaves each role its
+ * own. Every other member gets one bucket. If there are only such members, the last gets the rest.
  */
 function divideBuckets(written: Program, design: Design): ReadonlyMap<string, Bucketing> {
+  const roles = [...written.roles.filter(({ log }) => log), ...unreplicatedWithState(written)];
+  const shares = ({ name, log, sequential }: Role): boolean =>
+    log !== undefined || (sequential === true && membersOf(written, name) === 1);
   // A new version may declare its roles in another order.
-  const replicated = namesOf(written.roles.filter(({ log }) => log !== undefined)).toSorted();
-  const others = namesOf(unreplicatedWithState(written)).toSorted();
+  const sharing = namesOf(roles.filter(shares)).toSorted();
+  const others = namesOf(roles.filter((role) => !shares(role))).toSorted();
   const shared = bucketCount - sum(others.map((name) => membersOf(written, name)));
   const buckets = new Map<string, Bucketing>();
   let lo = 0;
-  const names = [...replicated, ...others];
+  const names = [...sharing, ...others];
   for (const [index, name] of names.entries()) {
     const hi = others.includes(name)
       ? lo + membersOf(written, name)
-      : Math.floor(((index + 1) * shared) / replicated.length);
+      : Math.floor(((index + 1) * shared) / sharing.length);
     const keys = designOf(design, name)?.keys ?? null;
     buckets.set(name, { keys, lo, hi: index === names.length - 1 ? bucketCount : hi });
     lo = hi;

@@ -135,7 +135,8 @@ export async function planRestoration(
   mapping: string | null,
 ): Promise<Restoration> {
   const before = await admin.read();
-  const [from, to] = [backup.release, await admin.activeRelease(before)];
+  const to = await admin.activeRelease(before);
+  const { release: from, rows: saved } = withBucketsOf(to, backup);
   requireSameProgram(from, to);
   for (const { hosts } of activeGroups(before.catalog)) requireHosts(before.catalog.room, hosts);
   const rehashes = mapping !== null || !hasSameBuckets(from, to);
@@ -151,7 +152,7 @@ export async function planRestoration(
       atMs,
       admin,
     });
-    const rows = conversion.convert(at(backup.rows, index), role);
+    const rows = conversion.convert(at(saved, index), role);
     requireRoom(
       footprintsOf(rows, bucketsOfRows(to, role.lo, admin.functions)),
       owners,
@@ -169,6 +170,22 @@ export async function planRestoration(
     rows,
     kept: roles.map(({ kept }) => kept),
     notes: [...new Set(roles.flatMap(({ notes }) => notes))],
+  };
+}
+
+/** An earlier compiler may have divided the buckets among the same roles in another way. */
+function withBucketsOf(to: Release, { release, rows }: Backup): Pick<Backup, 'release' | 'rows'> {
+  const parts = release.roles.map((role, index) => {
+    const { lo, hi } =
+      to.roles.find(
+        ({ name, member = 0 }) => name === role.name && member === (role.member ?? 0),
+      ) ?? role;
+    return { role: { ...role, lo, hi }, rows: at(rows, index) };
+  });
+  parts.sort((a, b) => a.role.lo - b.role.lo);
+  return {
+    release: { ...release, roles: parts.map(({ role }) => role) },
+    rows: parts.map((part) => part.rows),
   };
 }
 

@@ -9,6 +9,9 @@ import type { GroupHosts, GroupInterface } from '../client/catalog.ts';
 import type { Field } from '../client/service.ts';
 import type { Spread } from '../emit/deployment.ts';
 
+/** The `log` of a release whose roles have none. */
+export const noLog = 'no log';
+
 export interface Release extends GroupInterface {
   /** The plan's `ir`, as it is. */
   readonly text: string;

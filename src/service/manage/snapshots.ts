@@ -2,6 +2,7 @@
 
 import { at } from '../../base/assert.ts';
 import type { BucketRange } from '../../language/ir/buckets.ts';
+import { backoffMs } from '../client/backoff.ts';
 import { type Group, NOBODY } from '../client/catalog.ts';
 import { ClientError } from '../client/errors.ts';
 import { type Admin, groupIn } from './admin.ts';
@@ -55,11 +56,14 @@ export async function* readBuckets(
         missing.delete(bucket);
     }
     if (missing.size === 0) break;
+    const missed = missing.size;
     try {
       yield* readGroup(ownerOf(Math.min(...missing)));
     } catch (thrown) {
-      await admin.pause(retryMs);
       if (!(thrown instanceof ClientError) || admin.now() > deadline) throw thrown;
     }
+    // Each attempt takes snapshots, which pause the group.
+    const stuckMs = admin.now() - (deadline - patienceMs);
+    if (missing.size === missed) await admin.pause(backoffMs(retryMs, stuckMs));
   }
 }

@@ -72,7 +72,9 @@ export async function readStatus(admin: Admin, windowMs: number): Promise<Status
   const measured = await Promise.all(
     catalog.groups.map((group) => measureGroup(admin, listing, group, windowMs)),
   );
-  const groups = measured.map(({ status }) => status);
+  // A group that has handed over its buckets and stopped meanwhile has not failed.
+  const remaining = (await admin.read()).catalog.groups.map(({ id }) => id);
+  const groups = measured.map(({ status }) => status).filter(({ id }) => remaining.includes(id));
   const samples = measured.flatMap((each) => each.samples);
   const commandsPerSecond = sum(
     groups.filter((each) => !each.isDirectory).map((each) => each.measured.commandsPerSecond),

@@ -57,7 +57,7 @@ const rowMsMax = 5000;
 /** Throws `Refusal` unless the releases have the same roles and share a request. */
 export function requireSameProgram(from: Release, to: Release): void {
   const rolesOf = ({ roles, facing }: Release): string =>
-    `${roles.map(({ name }) => name)} ${Object.keys(facing).sort()}`;
+    `${roles.map(({ name, lo }) => [name, lo])} ${Object.keys(facing).sort()}`;
   const requestsOf = ({ roles, service }: Release): readonly string[] =>
     service.requests
       .map(({ name }) => name)

@@ -23,7 +23,7 @@ import {
   loadProgram,
 } from '../../language/syntax/load.ts';
 import { describeService } from '../../service/client/describe.ts';
-import { type Release, type Target, withSpread } from '../../service/manage/release.ts';
+import { noLog, type Release, type Target, withSpread } from '../../service/manage/release.ts';
 import { clausePlaces } from './clause-places.ts';
 import { directoryFor, type ExpandedProgram, loadDirectory } from './directory.ts';
 import { readShipped } from './import-files.ts';
@@ -107,7 +107,7 @@ function releaseOf(texts: Required<Texts>, { text, sharesHosts }: ReleaseOptions
   const program = { ...withParameters(running.program, parameters), name };
   const roles = base.movable.toSorted((a, b) => a.lo - b.lo);
   const types = withRowTypes(original.types, typed, program, roles);
-  const log = written.roles.find((role) => role.log)?.log ?? 'no log';
+  const log = written.roles.find((role) => role.log)?.log ?? noLog;
   const tolerated = (program.display?.tolerated ?? []).map(([, f]) => f);
   return {
     service: describeService(program, types, roles),

@@ -303,6 +303,46 @@ test('a program with two replicated roles moves one after the other', soak, asyn
   });
 });
 
+test('two roles get a log and lose it again', soak, async () => {
+  const checked = checkedOf({ name: 'test.ir', text: pipeline }, { readImport });
+  const bare = await managed({ texts: { running: checked, original: checked } });
+  const replicated = await compiled(pipeline);
+  const deployment = new MemoryDeployment(bare);
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    for (const [index, target] of [replicated, bare].entries()) {
+      expect(await client.call('ask', {})).toEqual({ n: index + 1 });
+      await deployment.apply(target);
+    }
+    expect(await client.call('ask', {})).toEqual({ n: 3 });
+  });
+});
+
+test('a backup restores although its roles had other buckets', soak, async () => {
+  const deployment = new MemoryDeployment(await compiled(pipeline));
+  const { admin } = deployment;
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    await client.call('ask', {});
+    const { release, rows, ...others } = await takeBackup(admin);
+    const roles = release.roles.toReversed().map((role, lo) => ({ ...role, lo, hi: lo + 1 }));
+    const backup = { ...others, release: { ...release, roles }, rows: rows.toReversed() };
+    await client.call('ask', {});
+    await restore(admin, await planRestoration(admin, backup, null));
+    expect(await client.call('ask', {})).toEqual({ n: 2 });
+  });
+});
+
+test('the status leaves out the groups that stop while it looks', async () => {
+  const one = await compiled(counters);
+  const deployment = new MemoryDeployment(one);
+  await deployment.play(async () => {
+    const slow = readStatus(deployment.admin, 60_000);
+    await deployment.apply(one, { replace: ['g2'] });
+    expect((await slow).groups.map(({ name }) => name)).toEqual(['g1']);
+  });
+});
+
 const voters = `role client external
 role chair sequential {
   relation asked(c: client, id: int)

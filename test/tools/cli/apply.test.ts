@@ -61,6 +61,16 @@ test('a class without replicas is corrected on its data, and then replicated', s
   expect(await resumed.post('first', first)).toMatchObject({ result: 'milk' });
 });
 
+test('an edited class keeps its replicas if the command forgets them', soak, async () => {
+  freshFolder();
+  writeFileSync('list.ts', list(0));
+  await (await served('list.ts', '--tolerate=1')).stop();
+  writeFileSync('list.ts', list(1));
+  const resumed = await served('list.ts');
+  expect(resumed.output()).toContain('it has paxos with f = 1, and this command gives it no log');
+  expect((await run('status', '--folder=data')).out).toMatch(/g2 +active +paxos/);
+});
+
 test('a class without replicas gets credentials for an administrator', async () => {
   freshFolder();
   writeFileSync('list.ts', list(0));

@@ -12,6 +12,7 @@ import {
 import { type Change, planChange, submitChange } from '../../../../service/manage/change.ts';
 import { moveText } from '../../../../service/manage/controller.ts';
 import {
+  noLog,
   ownerOfHosts,
   Refusal,
   type Target,
@@ -67,7 +68,11 @@ export function applyCommand(
       throw new Refusal(`${file} cannot be applied, because ${planned}`);
     const target = withGroups(planned, groups ?? planned.groups);
     if (target.groups > 1 && target.release.keys === null) {
-      throw new Refusal(`${file} cannot be partitioned; \`optimize trace --declined\` says why`);
+      const advice =
+        target.release.log === noLog
+          ? 'that needs a log, so add --tolerate F, where F may be 0'
+          : '`optimize trace --declined` says why';
+      throw new Refusal(`${file} cannot be partitioned; ${advice}`);
     }
     const [name, mappingFrom] = flags.mapping?.split(versionSeparator) ?? [];
     const mapping = readMapping(name, target.release);

@@ -13,7 +13,13 @@ import { Autoscaler } from '../../../../service/manage/autoscale.ts';
 import { planChange, submitChange } from '../../../../service/manage/change.ts';
 import { Controller } from '../../../../service/manage/controller.ts';
 import { LocalPlatform } from '../../../../service/manage/local-platform.ts';
-import { Refusal, type Target, withGroups } from '../../../../service/manage/release.ts';
+import {
+  noLog,
+  Refusal,
+  type Release,
+  type Target,
+  withGroups,
+} from '../../../../service/manage/release.ts';
 import { requireSameProgram } from '../../../../service/manage/upgrade.ts';
 import { Authority, defaultClients, operatorIds } from '../../../../service/runtime/authority.ts';
 import { withGroupLabel } from '../../../../service/runtime/control.ts';
@@ -165,7 +171,8 @@ export class ManagedRun implements Running {
     const started = attempt(() => readFileSync(file, 'utf8'));
     if (running.code === started && running.version !== version) {
       const target = withGroups(first, keys === null ? 1 : Math.max(groups, first.groups));
-      const problem = await this.#upgrade(admin, target, report);
+      const problem =
+        whyNotSameLog(running, first.release) ?? (await this.#upgrade(admin, target, report));
       if (problem === null) replaceFile(file, code);
       else report(`${folder} resumes with version ${running.version}: ${problem}`);
       return;
@@ -216,4 +223,13 @@ export class ManagedRun implements Running {
     this.credentials = await authority.issueClient(null, [...all, operatorIds]);
     this.#platform.authority = authority;
   }
+}
+
+/** A forgotten flag must not take away the replicas. Returns null if both have the same log. */
+function whyNotSameLog(running: Release, next: Release): string | null {
+  const [had, gets] = [running, next].map(({ log, tolerates }) =>
+    log === noLog ? log : `${log} with f = ${tolerates}`,
+  );
+  if (had === gets) return null;
+  return `it has ${had}, and this command gives it ${gets}. Run it with its earlier options, or change it with \`optimize apply\``;
 }
