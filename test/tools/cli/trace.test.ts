@@ -54,6 +54,8 @@ test('--why finds the steps that add a batcher and multiply the acceptors', soak
   freshFolder();
   await run('paxos.ir');
   const why = async (role: string) => (await run('trace', 'latest', '--why', role)).out;
-  expect(await why('batcher')).toMatch(/^batcher was added: 2 processes.*step 1 +batch/s);
+  expect(await why('batcher')).toMatch(
+    /^batcher was added: 4 processes.*step 1 +batch.*step 2 +partition\/groups/s,
+  );
   expect(await why('acceptor')).toMatch(/^acceptor was changed: 6 processes.*step 2 +partition/s);
 });
