@@ -7,7 +7,8 @@ import { soak } from '../../support/tiers.ts';
 import { recordInputs } from './support/recorded-inputs.ts';
 
 /**
- * Paxos with a checkpoint every 10 ms (100 commands here), and so few keys that all are soon written.
+ * Paxos with a report every 10 ms (100 commands here), and so few keys that all are soon written. A busy
+ * replica saves a checkpoint every 8 reports, so the log reaches its full length within 1,000 commands.
  */
 function paxos(change: (text: string) => string): Program {
   const source = shippedSource('paxos');
@@ -50,8 +51,8 @@ function peakRecords(program: Program, commands: number): ReadonlyMap<string, nu
 
 test('Paxos holds about as many records after ten times as many commands', soak, () => {
   const program = paxos((text) => text);
-  const few = peakRecords(program, 200);
-  const many = peakRecords(program, 2000);
+  const few = peakRecords(program, 1000);
+  const many = peakRecords(program, 10_000);
   expect([...many.keys()].sort()).toEqual(['acceptor', 'proposer', 'store']);
   for (const [role, records] of many) {
     expect(records, role).toBeLessThan(1.2 * (few.get(role) ?? 0));
@@ -64,7 +65,7 @@ test('the test detects a proposer that never deletes its decisions', soak, () =>
     expect(text).toContain(clause);
     return text.replace(clause, 'persist decided');
   });
-  const few = peakRecords(program, 100);
-  const many = peakRecords(program, 1000);
+  const few = peakRecords(program, 1000);
+  const many = peakRecords(program, 10_000);
   expect(many.get('proposer')).toBeGreaterThan(3 * (few.get('proposer') ?? 0));
 });

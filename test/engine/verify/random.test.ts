@@ -100,8 +100,8 @@ test('Paxos itself passes, and its histories are linearizable', soak, () => {
   const program = shipped('paxos');
   const { finding, report } = testRandomly(program, program, { ...options, seeds: 18 });
   expect(finding).toBe(null);
-  expect(report).toMatchObject({ seeds: 20, shrunk: 2, linearizable: 20 });
-  expect(report).toMatchObject({ commands: 840, answered: 840 });
+  expect(report).toMatchObject({ seeds: 22, shrunk: 4, linearizable: 22 });
+  expect(report).toMatchObject({ commands: 960, answered: 960 });
   expect(report.invariants.every((each) => each.verdict === 'held')).toBe(true);
 });
 

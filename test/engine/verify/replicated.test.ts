@@ -107,7 +107,7 @@ describe('random runs from seed 0', soak, () => {
       comparedSeeds: 1,
     });
     expect(counterexample).toBeNull();
-    expect(random).toMatchObject({ linearizable: 6, comparedUnknown: 0 });
+    expect(random).toMatchObject({ linearizable: 7, comparedUnknown: 0 });
     expect(random?.compared).toBeGreaterThan(0);
   });
 
@@ -235,7 +235,7 @@ describe('batches of several commands', () => {
   test('a correct plan passes the crowded runs', soak, () => {
     const { verdict, random } = checkBatched(readImport);
     expect(verdict).toBe('no-violation-found');
-    expect(random).toMatchObject({ simulated: 36, linearizable: 36, shrunk: 4 });
+    expect(random).toMatchObject({ simulated: 39, linearizable: 39, shrunk: 7 });
   });
 
   test('a replica that reverses only large batches is refuted', soak, () => {

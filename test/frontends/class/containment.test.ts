@@ -34,7 +34,11 @@ for (const flags of [[], ['--log', 'paxos'], ['--log', 'raft']]) {
     const add = () => post('add', { key: 'a' }, patient);
     expect(await add()).toMatchObject({ result: 1 });
     expect(await post('hang', input, patient)).toMatchObject(givenUp);
-    expect(await post('crash', input, patient)).toMatchObject(givenUp);
+    // This call aborts V8, so it ends the host whose gateway has taken it. Only a log remembers it.
+    const crash = () => post('crash', input, { ...patient, 'idempotency-key': 'crash' });
+    const crashUntilAnswered = (): ReturnType<typeof post> => crash().catch(crashUntilAnswered);
+    if (flags.length === 0) await expect(crash()).rejects.toThrow('fetch failed');
+    else expect(await crashUntilAnswered()).toMatchObject(givenUp);
     expect(await add()).toMatchObject({ result: 2 });
     await post('later', input, patient);
     let response = await add();

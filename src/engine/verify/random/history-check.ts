@@ -70,6 +70,16 @@ export class HistoryCheck {
     return rest === 'yes' || (rest === 'quiet' && quiescence.isStalled(end)) ? 'stalls' : 'unknown';
   }
 
+  /**
+   * Searches only the runs with few duplicates, so false shows nothing. The resends inside a log allow
+   * the original hundreds, among which `decide` can get lost.
+   */
+  matchesWithFewDuplicates(work: number): boolean {
+    const hints = hintsOf(this.#systems, this.#run.transitions, 'received');
+    const few = { ...hints, repeats: marginDuplicates };
+    return hints.repeats > few.repeats && this.#search(this.goal, few, work) === 'yes';
+  }
+
   /** Adds the margin of duplicates for as long as it matches a longer prefix. */
   #search(goal: HistoryGoal, hints: Hints, work: number): HistoryAnswer['kind'] {
     const crashes = hints.crashes.map(({ target }) => target);

@@ -376,7 +376,9 @@ class Round {
         return null;
       }
     }
-    this.counts.comparedUnknown++;
+    if (defect.check.matchesWithFewDuplicates(quickSearchWork))
+      this.#countMatch('yes', defect.run, this.counts);
+    else this.counts.comparedUnknown++;
     return null;
   }
 
