@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { groupBy } from '../../../src/base/collections.ts';
 import type { PlanDocument } from '../../../src/language/plan/document.ts';
+import { hostsOf } from '../../../src/language/plan/machines.ts';
 import { printYaml } from '../../../src/service/emit/deployment.ts';
 import { groupObjects } from '../../../src/service/emit/kubernetes.ts';
 import { describeGroup } from '../../../src/service/manage/kubernetes-platform.ts';
@@ -148,10 +149,10 @@ describe('the operations guide on Kubernetes', integration, () => {
       ${labels.join('; ')}
       kubectl create namespace placed; kubectl -n placed apply -f placed/manifests/nodes.yaml`);
     const { plan }: PlanDocument = JSON.parse(await sandbox.run('cat placed.json'));
-    const expected = (plan.placement ?? []).flatMap(({ nodes, machine }) =>
-      nodes.map((node) => `paxos-${node.replace(/\W.*/, '')} ${hosts[machine]}`),
-    );
-    const columns = `'{range .items[*]}{.metadata.labels.compart/role} {.spec.nodeName}{"\\n"}{end}'`;
+    const expected = (plan.placement ?? [])
+      .flatMap((placed) => hostsOf([placed]).map(() => hosts[placed.machine]))
+      .map((machine, number) => `paxos-host-m${number}-0 ${machine}`);
+    const columns = `'{range .items[*]}{.metadata.name} {.spec.nodeName}{"\\n"}{end}'`;
     const scheduled = await sandbox.run(`
       until [ $(kubectl -n placed get pods -o name --field-selector spec.nodeName!= | wc -l) = ${expected.length} ]
       do sleep 1; done
