@@ -18,8 +18,7 @@ import { Supervisor } from '../runtime/supervisor/supervisor.ts';
 import { type CompiledRelease, compileApart } from './compile-apart.ts';
 import { type GroupRecord, isDirectory, Platform } from './platform.ts';
 import { deleteRecordFile, diskBytesOf, readRecordFiles, writeRecordFile } from './record-files.ts';
-import type { Release } from './release.ts';
-import { ownerOfHosts } from './release.ts';
+import { ownerOfHosts, type Release } from './release.ts';
 import { hasRoom } from './room.ts';
 
 export class LocalPlatform extends Platform {
