@@ -5,7 +5,6 @@
  * a log entry, and is sent only for a large reply that no other has followed. It has no answer. It is
  * repeated only if calls were retried meanwhile, which shows that the service has lost requests.
  */
-import { sum } from '../../base/collections.ts';
 import type { Fact } from '../../engine/exec/value.ts';
 import type { Clock } from '../wire/stream.ts';
 
@@ -90,5 +89,7 @@ export class Receipts {
 /** Estimates the size of a value. */
 function bytesOf(value: unknown): number {
   if (typeof value === 'string') return value.length;
-  return typeof value === 'object' ? sum(Object.values(value as object).map(bytesOf)) : 8;
+  if (typeof value !== 'object') return 8;
+  const parts: readonly unknown[] = Array.isArray(value) ? value : Object.values(value as object);
+  return parts.reduce((bytes: number, part) => bytes + bytesOf(part), 0);
 }

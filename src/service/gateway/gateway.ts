@@ -6,7 +6,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { setFlagsFromString } from 'node:v8';
-import { at } from '../../base/assert.ts';
 import { memoized } from '../../base/memoized.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { requestBytesMax } from '../../engine/exec/message-limits.ts';
@@ -15,7 +14,7 @@ import { ClientError } from '../client/errors.ts';
 import { publicName, type RequestChannel, type Service, whyAmbiguous } from '../client/service.ts';
 import { quoted } from '../client/shape.ts';
 import type { Logger } from '../runtime/logger.ts';
-import { systemClock } from '../wire/event-loop.ts';
+import { defer, systemClock } from '../wire/event-loop.ts';
 import { bind, type SocketHandle } from '../wire/sockets.ts';
 import type { Address } from '../wire/stream.ts';
 import { Admission } from './admission.ts';
@@ -144,6 +143,13 @@ interface Exchange {
   readonly began: number;
 }
 
+/** A request to a channel, from a known caller. */
+interface Call {
+  readonly exchange: Exchange;
+  readonly caller: string;
+  readonly query: string;
+}
+
 /** An upgrade of a managed deployment replaces the service. */
 const routesOf = memoized((service: Service) => ({
   /** The channel of each path. */
@@ -192,9 +198,8 @@ class Routes {
     const channel =
       channels.get(path) ?? channels.get(path.replace(/%../g, (byte) => byte.toUpperCase())) ?? '';
     const exchange = { request, response, channel, began: systemClock.now() };
-    const reject = (thrown: unknown): void => this.#reject(exchange, thrown);
     if (!path.startsWith('/v1/')) {
-      this.#page(exchange, path, method).catch(reject);
+      this.#page(exchange, path, method).catch((thrown) => this.#reject(exchange, thrown));
     } else if (caller === null) {
       this.#fail(exchange, 'unauthorized', 'send the header "Authorization: Bearer TOKEN"');
     } else if (channel === '') {
@@ -204,12 +209,9 @@ class Routes {
       response.setHeader('allow', 'POST');
       this.#fail(exchange, 'method-not-allowed', `${path} takes POST`);
     } else {
-      const query = mark === -1 ? '' : url.slice(mark + 1);
-      const fail = (thrown: unknown): void =>
-        this.#options.client.isRevoked(caller)
-          ? this.#fail(exchange, 'unauthorized', 'the token is revoked')
-          : reject(thrown);
-      this.#readBody(exchange, (body) => this.#call(exchange, body, query, caller).catch(fail));
+      const call = { exchange, caller, query: mark === -1 ? '' : url.slice(mark + 1) };
+      // The calls of one turn then run in a row, on warm caches.
+      defer(() => this.#readBody(call));
     }
   }
 
@@ -217,16 +219,18 @@ class Routes {
    * After an error, the rest of the body is read and discarded. Closing the connection instead would
    * keep many HTTP clients from seeing the response.
    */
-  #readBody(exchange: Exchange, onBody: (body: Buffer) => void): void {
+  #readBody(call: Call): void {
+    const { exchange } = call;
     const { request } = exchange;
+    if (request.destroyed) return;
+    // Most bodies arrive with their headers, and need no stream events.
+    if (request.complete) {
+      void this.#call(call, request.read());
+      return;
+    }
     const chunks: Buffer[] = [];
     let bytes = 0;
-    const announced = Number(request.headers['content-length']);
-    const onEnd = (): void => {
-      const body = chunks.length === 1 ? at(chunks, 0) : Buffer.concat(chunks);
-      chunks.length = 0;
-      onBody(body);
-    };
+    const onEnd = (): void => void this.#call(call, Buffer.concat(chunks.splice(0)));
     const refuse = (code: GatewayErrorCode, message: string): void => {
       request.off('data', onData).off('end', onEnd);
       chunks.length = 0;
@@ -239,33 +243,40 @@ class Routes {
       bytes += chunk.length;
       if (bytes > limits.bodyBytesMax)
         refuse('too-large', `the body has more than ${limits.bodyBytesMax} bytes`);
-      else if (bytes !== announced) this.#admission.buffered(request, chunks, evict);
+      else this.#admission.buffered(request, chunks, evict);
     };
     request.on('data', onData).on('end', onEnd);
   }
 
-  async #call(exchange: Exchange, body: Buffer, query: string, caller: string): Promise<void> {
+  /** `body` is null if it is empty. */
+  async #call({ exchange, caller, query }: Call, body: Buffer | null): Promise<void> {
     const { request, channel } = exchange;
     const { client } = this.#options;
-    const timeoutMs = waitOf(request);
-    // Spreading these options would take a tenth of the request's time.
-    const options: CallOptions = {
-      caller,
-      member: memberOf(query),
-      idempotencyKey: request.headers['idempotency-key']?.toString(),
-      timeoutMs,
-      // A request may have been admitted before the gateway knew of the revocation, as at its start.
-      isAbandoned: () =>
-        client.isRevoked(caller) || (timeoutMs !== undefined && request.socket.destroyed),
-    };
-    const input = parseBody(body, { allowsFractions: this.#routes.methods.has(channel) });
-    if (!this.#admission.beginCall(request)) return;
-    const sentAt = systemClock.now();
-    const output = await client.call(channel, input, options);
-    if (output !== undefined) this.#readiness.handleReply(sentAt);
-    // Nothing tells when a one-way request takes effect, so the next request could overtake it.
-    else if (!waivesOrder(request)) exchange.response.setHeader('connection', 'close');
-    this.#respond(exchange, output === undefined ? 202 : 200, output ?? {});
+    try {
+      const timeoutMs = waitOf(request);
+      // Spreading these options would take a tenth of the request's time.
+      const options: CallOptions = {
+        caller,
+        member: memberOf(query),
+        idempotencyKey: request.headers['idempotency-key']?.toString(),
+        timeoutMs,
+        // A request may have been admitted before the gateway knew of the revocation, as at its start.
+        isAbandoned: () =>
+          client.isRevoked(caller) || (timeoutMs !== undefined && request.socket.destroyed),
+      };
+      const allowsFractions = this.#routes.methods.has(channel);
+      const input = body === null ? {} : parseBody(body, { allowsFractions });
+      if (!this.#admission.beginCall(request)) return;
+      const sentAt = systemClock.now();
+      const output = await client.call(channel, input, options);
+      if (output !== undefined) this.#readiness.handleReply(sentAt);
+      // Nothing tells when a one-way request takes effect, so the next request could overtake it.
+      else if (!waivesOrder(request)) exchange.response.setHeader('connection', 'close');
+      this.#respond(exchange, output === undefined ? 202 : 200, output ?? {});
+    } catch (thrown) {
+      if (client.isRevoked(caller)) this.#fail(exchange, 'unauthorized', 'the token is revoked');
+      else this.#reject(exchange, thrown);
+    }
   }
 
   /** Serves the pages that need no token: probes and scrapers have none, and they show no data. */
@@ -332,7 +343,10 @@ class Routes {
   #write(response: ServerResponse, status: number, type: string, text: string): void {
     if (this.isStopping) response.setHeader('connection', 'close');
     response.writeHead(status, { 'content-type': type, 'content-length': Buffer.byteLength(text) });
-    response.end(text);
+    // `end(text)` would append an empty chunk, and Node.js writes two chunks on a much slower path.
+    response.write(text);
+    response.socket?.uncork();
+    response.end();
     this.#admission.responded(response);
   }
 }

@@ -20,8 +20,9 @@ export function parseBody(
   body: Buffer,
   { allowsFractions = false }: { readonly allowsFractions?: boolean } = {},
 ): unknown {
-  if (!isUtf8(body)) throw new SyntaxError('it is not UTF-8');
   const text = body.toString();
+  // Decoding turns every invalid byte into this character.
+  if (text.includes('\uFFFD') && !isUtf8(body)) throw new SyntaxError('it is not UTF-8');
   const input: unknown = text === '' ? {} : JSON.parse(text);
   if (!mayRound.test(text)) return input;
   for (const match of text.matchAll(stringOrNumber)) {

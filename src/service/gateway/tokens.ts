@@ -19,14 +19,15 @@ const knownMax = 10_000;
 
 /** Returns a function that gives the name that an `Authorization` header proves, or else null. */
 export function authenticator(secret: string): (header: string | undefined) => string | null {
-  const known = new Map<string, string>();
+  const ownToken = Buffer.from(secret);
+  const known = new Map<string, Buffer>();
   return (header) => {
     if (header?.slice(0, 7).toLowerCase() !== 'bearer ') return null;
     const given = header.slice(7);
-    if (isSameToken(given, secret)) return administrator;
+    if (isSameToken(given, ownToken)) return administrator;
     const caller = given.slice(0, given.lastIndexOf('.'));
     if (!callerNamePattern.test(caller)) return null;
-    const expected = known.get(caller) ?? tokenOf(caller, secret);
+    const expected = known.get(caller) ?? Buffer.from(tokenOf(caller, secret));
     if (!isSameToken(given, expected)) return null;
     if (known.size < knownMax) known.set(caller, expected);
     return caller;
@@ -34,8 +35,8 @@ export function authenticator(secret: string): (header: string | undefined) => s
 }
 
 /** The comparison needs equal lengths. It runs in any case, so that its time reveals nothing. */
-function isSameToken(givenText: string, expectedText: string): boolean {
-  const [given, expected] = [Buffer.from(givenText), Buffer.from(expectedText)];
+function isSameToken(givenText: string, expected: Buffer): boolean {
+  const given = Buffer.from(givenText);
   const isSameLength = given.length === expected.length;
   return timingSafeEqual(isSameLength ? given : expected, expected) && isSameLength;
 }

@@ -97,6 +97,23 @@ workload { issue get(me, id, key) to server until owner(_) }`;
   expect(JSON.parse((await send('/openapi.json')).text).paths).toEqual({});
 });
 
+test.each([0, 1, 5, 13])(
+  'a body may arrive %d bytes short, and be completed later',
+  async (late) => {
+    const { open, send } = await setUp();
+    const peer = await open(get.slice(0, get.length - late));
+    // After a whole call on another connection, the gateway has read the first part.
+    await send('/v1/get', '{"name": "b"}');
+    peer.socket.write(get.slice(get.length - late) + get);
+    expect(statusesIn(await peer.read(/value.*value/s))).toBe('200,200');
+  },
+);
+
+test('the replacement character is valid, but the bytes that it replaces are not', () => {
+  expect(parseBody(Buffer.from('"\uFFFD"'))).toBe('\uFFFD');
+  expect(() => parseBody(Buffer.from([0x22, 0xef, 0xbf, 0x22]))).toThrow('not UTF-8');
+});
+
 test('a pipelined request is sent only after the response to the one before it', async () => {
   const setting = await setUp();
   const { nodes, send, open } = setting;
