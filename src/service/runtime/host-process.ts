@@ -26,7 +26,13 @@ import { type Logger, newLogger } from './logger.ts';
 import { cpuUs } from './metrics.ts';
 import { NodeThread } from './node-thread.ts';
 import { newCallCounter } from './runaway-calls.ts';
-import { type NodeFailure, type ServedNode, serveNode, v8Flags } from './serve-node.ts';
+import {
+  type NodeFailure,
+  type NodeSettings,
+  type ServedNode,
+  serveNode,
+  v8Flags,
+} from './serve-node.ts';
 import { shrinkHeap } from './shrink-heap.ts';
 import { Throttle } from './throttle.ts';
 
@@ -65,16 +71,20 @@ function readUsage() {
 
 /** A node that fails or stops leaves the host, and the other nodes go on. */
 class HostedNode {
+  readonly settings: NodeSettings;
   readonly #id: number;
   readonly #logger: Logger;
   readonly #started: Promise<void>;
   #served: ServedNode | null = null;
   #stopped: Promise<void> | null = null;
 
-  constructor(id: number, message: StartNode) {
+  constructor(id: number, { label, settings }: StartNode) {
+    // A program takes megabytes, so the nodes that run it share one copy.
+    const twin = [...nodes.values()].find((node) => node.settings.texts.ir === settings.texts.ir);
+    this.settings = { ...settings, program: (twin?.settings ?? settings).program };
     this.#id = id;
-    this.#logger = newLogger(message.label, systemClock);
-    this.#started = this.#start(message);
+    this.#logger = newLogger(label, systemClock);
+    this.#started = this.#start();
   }
 
   handle(message: NodeCommand): void {
@@ -118,10 +128,10 @@ class HostedNode {
     return this.#stopped;
   }
 
-  async #start({ settings }: StartNode): Promise<void> {
+  async #start(): Promise<void> {
     const fail = (failure: NodeFailure): void =>
       void this.reportFailure(failure).then(() => this.#leave());
-    const served = await serveNode(settings, {
+    const served = await serveNode(this.settings, {
       clock: throttle.clock,
       logger: this.#logger,
       network,
@@ -214,8 +224,6 @@ async function reportBug(thrown: unknown): Promise<void> {
 }
 
 function listenToProcess(): void {
-  // Each node unlocks its folder when the process exits.
-  process.setMaxListeners(0);
   process.on('uncaughtException', reportBug);
   process.on('unhandledRejection', reportBug);
 }
@@ -238,8 +246,6 @@ export interface OwnHost {
 export function becomeHost(onMessage: (message: FromHost) => void): OwnHost {
   ownSupervisor = onMessage;
   setFlagsFromString(v8Flags);
-  // Each node unlocks its folder when the process exits.
-  process.setMaxListeners(0);
   return { send: handleControlMessage, network };
 }
 

@@ -4,11 +4,12 @@ import { deflateSync, inflateSync } from 'node:zlib';
 import type { RoleSource } from '../../engine/exec/codegen/link-kernel.ts';
 
 export interface PackedSource extends Omit<RoleSource, 'text'> {
-  readonly packedText: Uint8Array;
+  /** In base64. A buffer would keep the whole message that has carried it in memory. */
+  readonly packedText: string;
 }
 
 export function packSource({ text, ...rest }: RoleSource): PackedSource {
-  return { ...rest, packedText: deflateSync(text, { level: 1 }) };
+  return { ...rest, packedText: deflateSync(text, { level: 4 }).toString('base64') };
 }
 
 /** The result inflates its text whenever that is read. */
@@ -16,7 +17,7 @@ export function unpackSource(packed: PackedSource): RoleSource {
   return {
     ...packed,
     get text() {
-      return inflateSync(packed.packedText).toString();
+      return inflateSync(Buffer.from(packed.packedText, 'base64')).toString();
     },
   };
 }

@@ -139,7 +139,8 @@ async function start(
   try {
     disk = folderDisk(folder);
     const unlock = lockFolder(folder);
-    process.on('exit', unlock);
+    // A host has any number of nodes.
+    process.setMaxListeners(0).on('exit', unlock);
     cleanups.push(unlock, () => void process.off('exit', unlock));
   } catch (thrown) {
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
