@@ -201,5 +201,5 @@ function servingIn({ groups }: Status): Status['groups'] {
 }
 
 function factsIn(status: Status): number {
-  return sum(servingIn(status).map(({ measured }) => measured.facts));
+  return sum(servingIn(status).map(({ measured }) => measured.facts ?? 0));
 }

@@ -6,6 +6,7 @@ import { type Group, groupName, type Listing, type Move } from '../client/catalo
 import { printAddress } from '../wire/stream.ts';
 import { type Admin, isSettled, pendingBuckets } from './admin.ts';
 import type { GroupOperator, Inspection } from './group-operator.ts';
+import { noLog } from './release.ts';
 
 export interface GroupStatus extends Pick<Group, 'id' | 'isDirectory' | 'state'> {
   readonly name: string;
@@ -25,8 +26,8 @@ export interface GroupStatus extends Pick<Group, 'id' | 'isDirectory' | 'state'>
     /** The commands by which the slowest running replica is behind the fastest. */
     readonly lag: number;
     readonly commandsPerSecond: number;
-    /** At the last checkpoint, with those of the sessions. */
-    readonly facts: number;
+    /** At the last checkpoint, with those of the sessions. Null without a log, which has no checkpoints. */
+    readonly facts: number | null;
   };
 }
 
@@ -136,7 +137,7 @@ async function measureGroup(admin: Admin, { owners }: Listing, group: Group, win
       down: [...silent, ...parts.flatMap(({ fenced }) => fenced)],
       lag: Math.max(0, ...parts.map(({ lag }) => lag)),
       commandsPerSecond: sum(parts.map(({ rate }) => rate)),
-      facts: sum(parts.map(({ facts }) => facts)),
+      facts: log === noLog ? null : sum(parts.map(({ facts }) => facts)),
     },
   };
   return {

@@ -1,7 +1,7 @@
 /** Loads the directory of a managed deployment, `protocols/std/directory.ir`. */
 
 import { invariant } from '../../base/assert.ts';
-import { err, ok, type Result } from '../../base/result.ts';
+import { ok } from '../../base/result.ts';
 import { bucketCount } from '../../language/ir/buckets.ts';
 import { printProgram } from '../../language/ir/print/program.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
@@ -40,13 +40,4 @@ export function loadDirectory(f: number): ExpandedProgram {
 /** Returns the directory that this compiler gives a plan. It survives as many crashes as the weakest log. */
 export function directoryFor({ plan }: PlanDocument): ExpandedProgram {
   return loadDirectory(Math.min(...(plan.groups ?? []).map(({ tolerates }) => tolerates)));
-}
-
-/** Like `directoryFor`, but returns the reason if the plan holds another text. */
-export function directoryIn(document: PlanDocument): Result<ExpandedProgram, string> {
-  const shipped = directoryFor(document);
-  if (shipped.text === document.directory) return ok(shipped);
-  return err(
-    'its directory differs from the one that this compiler ships; optimize the program again',
-  );
 }

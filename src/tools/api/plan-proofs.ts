@@ -4,14 +4,13 @@
  */
 
 import { at } from '../../base/assert.ts';
-import { ok } from '../../base/result.ts';
 import { BUCKETS_RULE } from '../../language/ir/design.ts';
 import type { LogStatus, PlanDocument } from '../../language/plan/document.ts';
 import { findRefutation, type Verifier } from '../../optimizer/refute.ts';
 import { findEdit, linksOf, unrecordedAssumptions } from '../../proof/certify/chain.ts';
 import type { StepCertificate } from '../../proof/certify/proof.ts';
 import { logStatuses, trustedParts } from '../../proof/certify/trusted.ts';
-import { directoryIn } from './directory.ts';
+import { directoryFor } from './directory.ts';
 import { type CheckedLink, checkLink, type ProofOptions, type Proofs, proofsOf } from './proofs.ts';
 import { findReplacedTemplate } from './templates.ts';
 import { verifyInWorkers } from './verify-pool.ts';
@@ -53,10 +52,14 @@ export async function planProofs(
   options: ProofOptions,
   search: RefutationOptions = { functionsFile: null },
 ): Promise<PlanProofs> {
-  const directory = document.directory === undefined ? ok(null) : directoryIn(document);
+  const directory = document.directory === undefined ? undefined : directoryFor(document);
   const edit = findEdit(document) ?? findReplacedTemplate(document);
   if (edit !== null) return refutedBy(edit);
-  if (directory.kind === 'err') return refutedBy(directory.error);
+  if (directory?.text !== document.directory) {
+    return refutedBy(
+      'its directory differs from the one that this compiler ships; optimize the program again',
+    );
+  }
   const { trace, certificate, brokenDependencies } = document;
   const first = trace.length === 0 ? 0 : 1;
   const chain = linksOf(document);
@@ -73,8 +76,9 @@ export async function planProofs(
   const mismatches = options.signal.aborted ? [] : unrecordedAssumptions(document, links);
   const { original } = at(chain, 0);
   const logs = original ? logStatuses(original, options.localRecords) : [];
-  const directoryLog =
-    directory.value && at(logStatuses(directory.value.original, options.localRecords), 0);
+  const directoryLog = directory
+    ? at(logStatuses(directory.original, options.localRecords), 0)
+    : null;
   const trusted = original ? trustedParts(original, logs) : [];
   const assumptions = [
     ...trusted,

@@ -1,7 +1,7 @@
 /** Real replicas of a class that diverges, hangs or exhausts the memory. */
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
 import { served, unsupervised } from '../../service/client/deployment.ts';
 import { soak } from '../../support/tiers.ts';
 import { freshFolder } from '../../tools/cli/support.ts';
@@ -36,9 +36,8 @@ for (const flags of [[], ['--log', 'paxos'], ['--log', 'raft']]) {
     expect(await post('hang', input, patient)).toMatchObject(givenUp);
     // This call aborts V8, so it ends the host whose gateway has taken it. Only a log remembers it.
     const crash = () => post('crash', input, { ...patient, 'idempotency-key': 'crash' });
-    const crashUntilAnswered = (): ReturnType<typeof post> => crash().catch(crashUntilAnswered);
     if (flags.length === 0) await expect(crash()).rejects.toThrow('fetch failed');
-    else expect(await crashUntilAnswered()).toMatchObject(givenUp);
+    else expect(await vi.waitFor(crash, { timeout: 300_000 })).toMatchObject(givenUp);
     expect(await add()).toMatchObject({ result: 2 });
     await post('later', input, patient);
     let response = await add();

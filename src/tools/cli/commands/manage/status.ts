@@ -5,7 +5,6 @@ import { rate } from '../../../../base/figures.ts';
 import { jsonText } from '../../../../base/json-document.ts';
 import { nameList } from '../../../../base/quoted.ts';
 import { moveText } from '../../../../service/manage/controller.ts';
-import { noLog } from '../../../../service/manage/release.ts';
 import { type GroupStatus, readStatus, type Status } from '../../../../service/manage/status.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
@@ -90,8 +89,7 @@ function rowOf({
     measured.leader ?? 'unknown',
     isDirectory ? '' : version,
     isDirectory ? 'directory' : `${buckets.length}`,
-    // Only a replica counts its facts, for its checkpoints.
-    log === noLog ? '' : measured.facts.toLocaleString('en-US'),
+    measured.facts?.toLocaleString('en-US') ?? '',
     measured.lag.toLocaleString('en-US'),
     rate(measured.commandsPerSecond),
   ];
