@@ -38,7 +38,9 @@ for (const flags of [[], ['--log', 'paxos'], ['--log', 'raft']]) {
     const crash = () => post('crash', input, { ...patient, 'idempotency-key': 'crash' });
     if (flags.length === 0) await expect(crash()).rejects.toThrow('fetch failed');
     else expect(await vi.waitFor(crash, { timeout: 300_000 })).toMatchObject(givenUp);
-    expect(await add()).toMatchObject({ result: 2 });
+    // The client may still hold another connection to the host that has died.
+    const addOnce = () => post('add', { key: 'a' }, { ...patient, 'idempotency-key': 'add' });
+    expect(await vi.waitFor(addOnce, { timeout: 300_000 })).toMatchObject({ result: 2 });
     await post('later', input, patient);
     let response = await add();
     expect(response).toMatchObject(givenUp);
