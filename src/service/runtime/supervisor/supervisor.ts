@@ -252,12 +252,10 @@ export class Supervisor {
     this.#phase = 'stopping';
   }
 
+  /** Even a node that starts on a compiled engine may restart on Node.js. */
   async #generateCode(): Promise<void> {
-    const { program, nodes } = this.topology;
-    const { binaryOf, limits } = this.#options;
-    if (nodes.every((node) => binaryOf(program, node) !== null)) return;
     try {
-      this.#sources = await generateApart(program, limits.exec);
+      this.#sources = await generateApart(this.topology.program, this.#options.limits.exec);
     } catch (thrown) {
       this.#problem ??= { kind: 'spawn', message: (thrown as Error).message };
     }

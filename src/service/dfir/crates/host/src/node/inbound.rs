@@ -430,6 +430,7 @@ impl Node {
                 self.enqueue_probe(probe, Waiter::Peer { connection: number, id: probe.id });
                 !self.is_paused()
             }
+            Signal::Awake => return Ok(()),
             Signal::Ping { .. } | Signal::Probe(_) => return Err(Malformed::BadValue),
             Signal::Pong | Signal::Echo { .. } => return Err(Malformed::UnknownTag),
         };

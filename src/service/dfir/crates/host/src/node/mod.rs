@@ -30,7 +30,7 @@ use crate::net::tls::Tls;
 use crate::settings::{Address, Limits, Settings};
 use crate::status::{Counters, Status};
 use crate::volume::Volume;
-use crate::wire::control::Probe;
+use crate::wire::control::{Probe, Signal};
 use admission::Admission;
 use evaluation::Held;
 use inbound::{Inbound, Paused};
@@ -399,6 +399,9 @@ impl Node {
         self.env.marks.flush_in_background();
         for &peer in &self.env.me.links {
             self.housekeep_link(peer);
+            // This engine never hibernates, so its peers on Node.js must keep their pace too.
+            self.links[peer].signal(Signal::Awake);
+            self.links[peer].flush();
         }
         self.apply_back_pressure();
         self.housekeeping_deadline = self.env.clock.after(self.env.limits.housekeeping_ms);

@@ -17,6 +17,7 @@ pub const PONG: u16 = 6;
 pub const PROBE: u16 = 7;
 pub const ECHO: u16 = 8;
 pub const MARK: u16 = 10;
+pub const AWAKE: u16 = 11;
 
 /// Tells the processes that have run one node apart.
 #[derive(Serialize)]
@@ -165,10 +166,12 @@ pub struct Probe {
 }
 
 /// `Ping` and `Probe` travel with the messages. `Pong` and `Echo` answer them.
+/// `Awake` keeps a group from hibernating, and has no answer.
 #[derive(Clone, Copy)]
 pub enum Signal {
     Ping { is_paused: bool },
     Probe(Probe),
+    Awake,
     Pong,
     Echo { id: WaveId, has_replied: bool },
 }
@@ -178,6 +181,7 @@ impl Signal {
         let (tag, id, words): (_, _, &[u32]) = match self {
             Signal::Ping { is_paused } => (PING, None, &[is_paused.into()]),
             Signal::Probe(probe) => (PROBE, Some(probe.id), &[probe.depth, probe.requests]),
+            Signal::Awake => (AWAKE, None, &[]),
             Signal::Pong => (PONG, None, &[]),
             Signal::Echo { id, has_replied } => (ECHO, Some(id), &[has_replied.into()]),
         };
@@ -203,6 +207,7 @@ impl Signal {
                 depth: from.u32()?,
                 requests: from.u32()?,
             }),
+            AWAKE => Signal::Awake,
             PONG => Signal::Pong,
             ECHO => Signal::Echo { id: read_id(from)?, has_replied: from.u32()? != 0 },
             _ => return Err(Malformed::UnknownTag),
