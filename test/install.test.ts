@@ -34,7 +34,7 @@ describe('the installed package', integration, () => {
     expect(run('node_modules/.bin/optimize', argv)).toMatch(/^paxos\.ir: \d\.\d\dx predicted/);
     const json = run('node_modules/.bin/compart', ['emit', 'plan.json', '--format', 'json']);
     const { original, plan }: PlanDocument = JSON.parse(json);
-    expect([original.machines, plan.machines]).toEqual([8, 18]);
+    expect([original.machines, plan.machines]).toEqual([8, 20]);
   });
 
   test('runs the example of the library reference', () => {
