@@ -24,6 +24,7 @@ import { targetLeader } from '../src/service/measure/leader-search.ts';
 import { median } from '../src/service/measure/statistics.ts';
 import {
   failureOf,
+  launchFixed,
   readNodes,
   type SystemUnderTest,
   startSystem,
@@ -74,6 +75,7 @@ class History {
 
   static async start(name: string): Promise<History> {
     const started = await startSystem('original', program, {
+      launch: launchFixed,
       deployment: { ...defaultDeploymentOptions, folder: join(folder, name), clients },
       retryPolicy: { retryMs: program.workload?.retryMs ?? null, timeoutMs: 60_000 },
       clients,

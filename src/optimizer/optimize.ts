@@ -95,6 +95,7 @@ import {
 import { usedCuts } from './rewrite/used-cuts.ts';
 import {
   batchSizeOf,
+  canMove,
   isRedesigned,
   isWorthSearching,
   lineageOf,
@@ -136,6 +137,8 @@ export interface OptimizeRequest {
    * it has `cost.routeClients`, and its certificate lists the routes as assumptions.
    */
   readonly routeClients?: boolean;
+  /** Allows plans without buckets, which `apply` cannot change. So does `routeClients`. */
+  readonly fixed?: boolean;
   /** The ids of the proofs of logs that the user has recorded. Shipped records always count. */
   readonly localRecords?: readonly string[];
   /** Aborting it ends the job at once. Steps that are not checked yet count as uncertified. */
@@ -228,6 +231,10 @@ export function savesMachines(request: Omit<OptimizeRequest, 'source'>): boolean
   return isLimited || objective === 'machines' || objective === 'dollars';
 }
 
+export function allowsFixed({ fixed, routeClients }: Omit<OptimizeRequest, 'source'>): boolean {
+  return fixed === true || routeClients === true;
+}
+
 /**
  * Only a log says which failures it tolerates. Other roles may be meant to fail independently, as a
  * primary and its backup are, so they share hosts only if the program does not fit otherwise.
@@ -264,7 +271,9 @@ async function measuredVariants(
   request: OptimizeRequest,
   solver: Solver,
 ): Promise<Result<Variants, readonly Diagnostic[]>> {
-  const { model, limits, signal, serviceRules = [] } = request;
+  const { model, limits, signal } = request;
+  const hasDesigns = isReplicated(checked.written) || canMove(checked);
+  const serviceRules = (hasDesigns && request.serviceRules) || [];
   const saturates = batchesInputs(model);
   const profile = await measureWorkload(checked.program, { ...request, saturates });
   if (profile.kind === 'err') return profile;
@@ -296,6 +305,7 @@ async function measuredVariants(
     ...request,
     measure,
     solver,
+    isFixed: allowsFixed(request),
   });
   const cluster = { ...limit, spares: sparesOf(variants) };
   return ok({

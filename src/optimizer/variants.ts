@@ -48,6 +48,8 @@ export interface VariantOptions {
   readonly measure: (checked: Designed) => Promise<MeasuredLoad | string>;
   readonly solver: Solver;
   readonly functions: ExternalFunctions;
+  /** Allows the designs that lose the buckets. */
+  readonly isFixed: boolean;
 }
 
 const choices = ['isBatched', 'keys', 'hasGroups', 'reads'] as const;
@@ -116,9 +118,7 @@ async function withBuckets(
   { services }: ServiceSpace,
   options: VariantOptions,
 ): Promise<Variant> {
-  const { written } = original.checked;
-  // The flat rules partition a role without a log, which its buckets would prevent.
-  if (!isReplicated(written) || bucketsOf(written, {}).kind === 'err') return original;
+  if (!canMove(original.checked)) return original;
   const terms = at(services, 0).filter(isDirect);
   const candidates = keysBySkew(original, terms);
   const checked = await expandWithBuckets(original.checked, candidates, options.solver);
@@ -130,6 +130,11 @@ async function withBuckets(
   if (typeof found === 'string') return original;
   const summary = summaryOf(checked, term);
   return { ...found, step: { rule: BUCKETS_RULE, role: term.role, summary, before: original } };
+}
+
+/** Checks whether a program can have buckets. One without a log needs their templates in its text. */
+export function canMove({ written, library }: Checked): boolean {
+  return library.templates.has('handover') && bucketsOf(written, {}).kind === 'ok';
 }
 
 /** Returns false for the original, with or without buckets. */
@@ -174,7 +179,11 @@ async function variantWith(
       { isBatched, keys, hasGroups, ...(reads && { reads }) },
     ]),
   );
-  const designed = withDesign(before.checked, design);
+  const buckets = bucketsOf(before.checked.written, design);
+  if (buckets.kind === 'err' && canMove(before.checked) && !options.isFixed) {
+    return `\`apply\` could not change the plan, because ${buckets.error}. --fixed allows it`;
+  }
+  const designed = withDesign(before.checked, design, buckets);
   return designed.kind === 'err' ? designed.error : profiled(designed.value, terms, options);
 }
 
@@ -254,7 +263,8 @@ function keysBySkew(original: Variant, terms: readonly ServiceTerm[]): readonly 
 function summaryOf({ written }: Designed, term: ServiceTerm): string {
   const { role, keys, hasGroups, reads, isBatched } = term;
   const by = keys === null ? '' : `, by ${keysText(written, role, keys)}`;
-  if (hasGroups) return `gives each partition of \`${role}\` a log of its own${by}`;
+  const owned = isReplicated(written) ? 'a log' : 'a process';
+  if (hasGroups) return `gives each partition of \`${role}\` ${owned} of its own${by}`;
   if (reads !== null) {
     return `lets one replica of \`${role}\` execute each batch of \`${reads.join('`, `')}\``;
   }
@@ -285,6 +295,7 @@ export function isWorthSearching(
   all: readonly Variant[],
   { model, cap }: { readonly model: CostModel; readonly cap: number | null },
 ): boolean {
+  if (!isReplicated(variant.checked.written)) return true;
   const hosts = new Set(variant.terms.map(({ role }) => role));
   const batchers = new Set(variant.counts?.map(({ role }) => role));
   const times = timesOf(variant, model).filter(({ role }) => !batchers.has(role));

@@ -5,7 +5,7 @@ import { type ServiceRule, serviceRule } from '../../../src/optimizer/rewrite/se
 import { byColumns } from '../../shared/partitioning.ts';
 
 /**
- * Divides the state of a replicated role into buckets by key, which a controller can move between
+ * Divides the state of a sequential role into buckets by key, which a controller can move between
  * groups. Every plan has buckets, so `--rules` cannot leave this rule out. A role without keys has one.
  *
  *     before   client -> log -> replica

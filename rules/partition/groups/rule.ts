@@ -4,7 +4,8 @@ import { type ServiceRule, serviceRule } from '../../../src/optimizer/rewrite/se
 import { byColumns } from '../../shared/partitioning.ts';
 
 /**
- * Partitions a replicated role by key, and gives each partition a log and replicas of its own.
+ * Partitions a replicated role by key, and gives each partition a log and replicas of its own. A durable
+ * role without a log gets one process for each partition.
  *
  *     before   client -> log -> replica
  *     after    client -> log of the key's group -> its replica

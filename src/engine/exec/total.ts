@@ -43,6 +43,23 @@ export function isTotal(
   }
 }
 
+/**
+ * Recognizes the arithmetic of a bucket, which cannot fail either: `hash(x) % n` and `x % m * k % n`, with
+ * small positive constants. `isTotal` leaves it out, because total expressions are evaluated repeatedly.
+ */
+export function isResidue(expression: Expression, program: Program, isTotal: IsTotal): boolean {
+  const leftOf = (of: Expression | null, operator: '%' | '*'): Expression | null => {
+    if (of?.kind !== 'binary' || of.operator !== operator || of.right.kind !== 'int') return null;
+    return of.right.value > 0 && of.right.value < 2 ** 26 ? of.left : null;
+  };
+  const dividend = leftOf(expression, '%');
+  if (dividend?.kind === 'call' && dividend.function === 'hash') {
+    return program.functions.every(({ name }) => name !== 'hash') && dividend.args.every(isTotal);
+  }
+  const key = leftOf(leftOf(dividend, '*'), '%');
+  return key !== null && isTotal(key);
+}
+
 /** Treats every function as partial. */
 export const neverTotal: (name: string) => boolean = () => false;
 

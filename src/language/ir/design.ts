@@ -1,12 +1,12 @@
 /**
- * Designs: how the optimizer wants each replicated role to be expanded. A role without a
+ * Designs: how the optimizer wants each service to be expanded. A service without a
  * design gets the direct expansion, with one group and one slot per command. Every design has
  * buckets and moves if the program allows them.
  */
 
 import type { Expression } from './expression.ts';
 import { type Keys, keyExpression } from './partition-key.ts';
-import type { Channel, Program } from './program.ts';
+import type { Channel, Program, Role } from './program.ts';
 
 export interface ServiceDesign {
   /** True if batchers in front of the log put many commands into one slot. */
@@ -25,11 +25,19 @@ export const BUCKETS_RULE = 'partition/buckets';
 /** By the name of the role. */
 export type Design = Readonly<Record<string, ServiceDesign>>;
 
-/** Returns the design that adds only the buckets. With `keys`, the program has one replicated role. */
-export function directDesign({ roles }: Program, keys: Keys | null): Design {
+/** The name of the log of a service that has none. */
+export const noLog = 'no log';
+
+/** Returns the roles that have a design: the replicated ones, or else the first sequential one. */
+export function servicesOf({ roles }: Program): readonly Role[] {
   const replicated = roles.filter(({ log }) => log !== undefined);
+  return replicated.length > 0 ? replicated : roles.filter((role) => role.sequential).slice(0, 1);
+}
+
+/** Returns the design that adds only the buckets. With `keys`, the program has one role. */
+export function directDesign(written: Program, keys: Keys | null): Design {
   const direct = { isBatched: false, keys, hasGroups: false };
-  return Object.fromEntries(replicated.map(({ name }) => [name, direct]));
+  return Object.fromEntries(servicesOf(written).map(({ name }) => [name, direct]));
 }
 
 export function designOf(design: Design, role: string): ServiceDesign | undefined {

@@ -1,6 +1,6 @@
 /** Describes the roles and channels of a program in the form that plan documents use. */
 
-import { type Design, designOf, routeOf } from '../ir/design.ts';
+import { type Design, designOf, noLog, routeOf } from '../ir/design.ts';
 import type { Expression } from '../ir/expression.ts';
 import { printClause } from '../ir/print/clause.ts';
 import { printExpression } from '../ir/print/expression.ts';
@@ -36,19 +36,19 @@ export function describeRoles(program: Program): readonly RoleDescription[] {
     }));
 }
 
-/** Describes the replicated roles of an expanded program. */
+/** Describes the roles of an expanded program that have a log or several groups. */
 export function describeGroups(program: Program, design: Design): readonly ReplicaGroups[] {
   const { written, display } = program;
   if (written === undefined) return [];
   return written.roles.flatMap(({ name: role, log }) => {
-    if (log === undefined) return [];
     const { isBatched = false, hasGroups, keys, reads } = designOf(design, role) ?? {};
+    if (log === undefined && !hasGroups) return [];
     const routes = inboundChannels(written, role).flatMap((channel) =>
       routeOf(channel, (hasGroups && keys) || {}),
     );
     return {
       role,
-      log,
+      log: log ?? noLog,
       tolerates: new Map(display?.tolerated).get(role) ?? 0,
       count: groupsOf(program, role),
       partitionKey: [...new Set(routes.map(printExpression))],

@@ -7,6 +7,7 @@ import { defined } from '../../base/assert.ts';
 import { counted } from '../../base/counted.ts';
 import { microseconds } from '../../base/figures.ts';
 import { quotedList } from '../../base/quoted.ts';
+import { noLog } from '../ir/design.ts';
 import { timeOf } from './describe.ts';
 import type { DeploymentSummary, PlanDocument, TraceStep } from './document.ts';
 
@@ -37,7 +38,8 @@ function groupsAction(plan: PlanDocument, index: number): string | null {
   const groups = plan.plan.groups?.find(({ role }) => role === step.at);
   if (groups === undefined || groupsIn(before) === groupsIn(after)) return null;
   const key = groups.partitionKey.join(', ');
-  return `divides \`${step.at}\` by \`${key}\` among ${groups.count} groups, each with a log of its own`;
+  const logs = groups.log === noLog ? '' : ', each with a log of its own';
+  return `divides \`${step.at}\` by \`${key}\` among ${groups.count} groups${logs}`;
 }
 
 /** Describes a step that partitions a role, or splits one off. Returns null for any other. */

@@ -3,7 +3,6 @@
 import { counted } from '../../base/counted.ts';
 import { rate } from '../../base/figures.ts';
 import { BUCKETS_RULE } from '../ir/design.ts';
-import { sessionChannelNames } from '../ir/sessions.ts';
 import type {
   Assessment,
   BlockedRewrite,
@@ -159,11 +158,6 @@ export function whyUnchanged(document: PlanDocument): string | null {
   const { blocked, original, search, frontier, cost, runnerUp } = document;
   if (document.requirements !== undefined && (cost.target ?? cost.latencyMs) !== undefined) {
     return 'The program meets the requirements as it is.';
-  }
-  const hasSessions = document.plan.channels.some(({ name }) => name === sessionChannelNames.open);
-  const isAlone = nodeCount(original.roles) === 1 && !document.plan.groups?.length;
-  if (hasSessions && isAlone && blocked.length === 0 && cost.objective === 'throughput') {
-    return 'A role with sessions is partitioned only over a log. Pass `--tolerate 1`, or `--tolerate 0` for one replica.';
   }
   const within = frontier.filter(({ machines }) => isWithinLimit(machines, cost));
   const gain = (within.at(-1)?.throughput ?? 0) / original.predicted.throughput;

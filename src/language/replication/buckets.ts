@@ -42,7 +42,7 @@ export interface BucketOptions extends Bucketing {
   readonly sessions: Sessions | null;
   /** The names that the log will declare. It keeps those that it has in the original. */
   readonly reserved?: readonly string[];
-  readonly isByMember?: true;
+  readonly isByMember?: boolean;
 }
 
 interface Table extends Pick<MovedTable, 'name' | 'kind'> {
@@ -114,7 +114,12 @@ export class Buckets {
     return [this.#handover('reached'), this.#transfer('pageTaken')];
   }
 
-  /** What a replica needs to find the facts of some buckets. A role without keys has only one. */
+  /** The relation that has the bucket of this tick's command. */
+  get routed(): string {
+    return this.#handover('routed');
+  }
+
+  /** What a role needs to find the facts of some buckets. A role without keys has only one. */
   get index(): BucketIndex | null {
     if (this.#options.keys === null) return null;
     const rows = this.#tables.map(({ row }) => row).filter(({ bucket }) => bucket !== undefined);

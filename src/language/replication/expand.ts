@@ -15,7 +15,7 @@ import type { Program, Role } from '../ir/program.ts';
 import { onceChannels } from '../ir/schema.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
 import { lowerDefaults, splitSums } from './aggregates.ts';
-import { type Bucketing, type BucketOptions, Buckets, type bucketTemplates } from './buckets.ts';
+import { type Bucketing, Buckets, type bucketTemplates } from './buckets.ts';
 import type { Family, ServiceParts } from './design.ts';
 import { declaredNames, Expansion, type Module } from './expansion.ts';
 import { inGroups } from './groups.ts';
@@ -31,7 +31,7 @@ import { isCarried, settlesAtOnce, withoutDisk } from './state.ts';
 import { delaysAsInputs, timersAsDelays } from './timers.ts';
 import { addTrial } from './trial.ts';
 import { addUndo, canFaultLate } from './undo.ts';
-import { addMemberBuckets } from './unreplicated.ts';
+import { addMemberBuckets, type MemberOptions } from './unreplicated.ts';
 
 /** The files in `protocols/std` that the expansion instantiates. */
 export type TemplateName =
@@ -90,15 +90,17 @@ export function expand(
   }
   const members = written.roles
     .filter((role) => !replicated.includes(role))
-    .flatMap((role): BucketOptions[] => {
+    .flatMap((role): MemberOptions[] => {
       const bucketing = buckets?.get(role.name);
       const waitsForDisk = role.relations.some(({ durable }) => durable);
       // The specification of a replicated role must hand out the same ids as its replicas.
       const isDurable = waitsForDisk || role.log !== undefined;
+      const hasGroups = designOf(design, role.name)?.hasGroups === true;
       const options = {
         suffix: suffixOf(role),
         isDurable,
         waitsForDisk,
+        isPartitioned: hasGroups,
         isMovable: bucketing !== undefined,
       };
       const sessions = withSessions.includes(role)
@@ -106,7 +108,7 @@ export function expand(
         : null;
       if (bucketing === undefined) return [];
       const state = namesOf(role.relations).filter((name) => isCarried(role, name));
-      return [{ ...bucketing, written: role, template, state, sessions }];
+      return [{ ...bucketing, written: role, template, state, sessions, hasGroups }];
     });
   for (const { name } of replicated) lowerDefaults(expansion, name);
   for (const { name } of replicated) expansion.program = asOneMember(expansion.program, name);

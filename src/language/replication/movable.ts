@@ -29,17 +29,22 @@ export function bucketsOf(
     return err(`the function \`${hidden.name}\` hides a built-in one that moves need; rename it`);
   }
   if (onlyRoleOf(written) === null && Object.values(design).some(({ keys }) => keys !== null)) {
-    return err('it partitions one of several roles; use --no-partition');
+    return err('it partitions one of several roles, and no node talks to another group');
   }
   const buckets = divideBuckets(written, design);
   const isCrowded = [...buckets].some(([name, { lo, hi }]) => hi - lo < membersOf(written, name));
   return isCrowded ? err(`it has more than ${bucketCount} members with state`) : ok(buckets);
 }
 
-/** Returns the name of a role that is replicated and alone. Only such a role has buckets by key. */
-export function onlyRoleOf({ roles }: Program): string | null {
-  const [only, second] = roles.filter(({ external }) => !external);
-  return only?.log !== undefined && second === undefined ? only.name : null;
+/** Returns the name of a service that is alone and has one member. Only it has buckets by key. */
+export function onlyRoleOf(written: Program): string | null {
+  const [only, second] = written.roles.filter(({ external }) => !external);
+  if (only === undefined || second !== undefined) return null;
+  return canHaveLog(written, only) ? only.name : null;
+}
+
+function canHaveLog(written: Program, { name, log, sequential }: Role): boolean {
+  return log !== undefined || (sequential === true && membersOf(written, name) === 1);
 }
 
 /**
@@ -48,8 +53,7 @@ export function onlyRoleOf({ roles }: Program): string | null {
  */
 function divideBuckets(written: Program, design: Design): ReadonlyMap<string, Bucketing> {
   const roles = [...written.roles.filter(({ log }) => log), ...unreplicatedWithState(written)];
-  const shares = ({ name, log, sequential }: Role): boolean =>
-    log !== undefined || (sequential === true && membersOf(written, name) === 1);
+  const shares = (role: Role): boolean => canHaveLog(written, role);
   // A new version may declare its roles in another order.
   const sharing = namesOf(roles.filter(shares)).toSorted();
   const others = namesOf(roles.filter((role) => !shares(role))).toSorted();

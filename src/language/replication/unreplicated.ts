@@ -1,21 +1,28 @@
 /**
  * Lets a role that has state and no log move between groups.
  *
- * Each member is a bucket of its own. It obeys the same orders as a group, and its disk stands for the log.
+ * It obeys the same orders as a group, and its disk stands for the log. Without keys, each member is a
+ * bucket of its own.
  */
 
 import { at, defined } from '../../base/assert.ts';
-import { holds, send, variables } from '../ir/build.ts';
+import { claimName } from '../../base/unused-name.ts';
+import { binary, holds, lacks, next, now, send, variables } from '../ir/build.ts';
 import type { Clause } from '../ir/clause.ts';
-import { int } from '../ir/expression.ts';
+import type { ServiceDesign } from '../ir/design.ts';
+import { int, variable, variablesOf, WILDCARD } from '../ir/expression.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { channelNamed, onceChannels } from '../ir/schema.ts';
 import { membersOf } from '../ir/size.ts';
+import { INT } from '../ir/type.ts';
 import { lowerDefaults } from './aggregates.ts';
 import { type BucketOptions, Buckets } from './buckets.ts';
 import type { Expansion, Module } from './expansion.ts';
 import { divertSends } from './messages.ts';
-import { addressedColumns, namesOf } from './rows.ts';
+import { addGroupCount } from './ports.ts';
+import type { BucketIndex, Replica } from './replicate.ts';
+import { addressedColumns, copyName, namesOf } from './rows.ts';
+import { isCarried } from './state.ts';
 import { delaysAsInputs, timersAsDelays } from './timers.ts';
 
 export function unreplicatedWithState(program: Program): readonly Role[] {
@@ -41,10 +48,30 @@ export function whyImmovable(
     : `a move of \`${name}\` can lose and repeat messages, which the flags of \`${strict.name}\` forbid`;
 }
 
+/** Returns why a design needs a log that the role lacks, or null if it does not. */
+export function whyNotWithoutLog(
+  written: Program,
+  role: Role,
+  { isBatched, keys }: ServiceDesign,
+): string | null {
+  if (isBatched) return `\`${role.name}\` has no log that could order batches`;
+  if (keys === null) return null;
+  if (membersOf(written, role.name) > 1) return `\`${role.name}\` has several members`;
+  // The written role loses all its volatile facts at once, and groups crash one at a time.
+  const volatile = role.relations.find(({ name, durable }) => !durable && isCarried(role, name));
+  return volatile === undefined
+    ? null
+    : `\`${volatile.name}\` is not durable, so a crash of one group would erase only a part of it`;
+}
+
+export interface MemberOptions extends BucketOptions {
+  readonly hasGroups: boolean;
+}
+
 /** `delays` is `std/delays.ir`. */
 export function addMemberBuckets(
   expansion: Expansion,
-  options: BucketOptions,
+  options: MemberOptions,
   delays: Module,
 ): void {
   const { name } = options.written;
@@ -60,15 +87,66 @@ export function addMemberBuckets(
       own.includes(each.name) ? each : { ...each, durable: false },
     ),
   }));
-  const buckets = new Buckets(expansion, { ...options, isByMember: true });
+  const buckets = new Buckets(expansion, { ...options, isByMember: options.keys === null });
   for (const channel of buckets.acknowledgements) sendAfterFlush(expansion, name, channel);
-  const all = buckets.inspect({ ports: { entry: name } });
+  const counter = options.keys && countCommands(expansion, name, buckets.routed);
+  const all = buckets.inspect({ ports: { entry: name, ...counter } });
+  if (options.hasGroups) {
+    const groups = addGroupCount(expansion, name);
+    expansion.families.push({ role: name, roles: [name], front: name, groups });
+  }
+  if (buckets.index !== null) {
+    addIndex(expansion, name, buckets.index);
+    expansion.movable.push({ ...all, member: 0 });
+    return;
+  }
   const last = all.lo + membersOf(expansion.program, name) - 1;
   for (let lo = all.lo; lo <= last; lo++) {
     const hi = lo === last ? all.hi : lo + 1;
     const tables = all.tables.map((each) => ({ ...each, bucket: each.bucket && int(lo) }));
     const inputs = Object.fromEntries(Object.keys(all.inputs).map((input) => [input, int(lo)]));
     expansion.movable.push({ ...all, member: lo - all.lo, lo, hi, tables, inputs });
+  }
+}
+
+/** Numbers the commands as a log would, so that the status has the load of each bucket. */
+function countCommands(expansion: Expansion, role: string, routed: string): Replica['ports'] {
+  const [x, s] = [
+    { name: 'x', type: INT },
+    { name: 's', type: INT },
+  ];
+  const position = expansion.addRelation(role, 'position', [s]);
+  const execute = expansion.addRelation(role, 'execute', [x, s]);
+  expansion.change(role, ({ initial }) => ({
+    initial: [...initial, { relation: position, args: [int(0)] }],
+  }));
+  const n = variable('s');
+  const [isAt, executes] = [holds(position, [n]), holds(routed, [WILDCARD])];
+  const clauses = [
+    now(execute, [int(0), n], [executes, isAt]),
+    next(position, [binary(n, '+', int(1))], [executes, isAt]),
+    next(position, [n], [isAt, lacks(routed, [WILDCARD])]),
+  ];
+  expansion.addClauses(role, clauses, role);
+  return { next: position, execute };
+}
+
+/** A replica finds the facts of a bucket in its checkpoint. Without one, a view has the keys by bucket. */
+function addIndex(expansion: Expansion, role: string, { rows, ports }: BucketIndex): void {
+  const port = (name: string): string => defined(ports[name], 'the transfer has the port');
+  for (const row of rows) {
+    const bucket = defined(row.bucket, 'an indexed row has a bucket');
+    const key = row.columns.filter(({ name }) => variablesOf(bucket).includes(name));
+    const name = claimName('b', new Set(namesOf(row.columns)));
+    const index = expansion.addRelation(role, `located_${row.name}`, [{ name, type: INT }, ...key]);
+    const [b, args] = [variable(name), variables(namesOf(row.columns))];
+    const live = holds(row.name, args);
+    const isScanned = [holds(port('scans'), [b]), holds(index, [b, ...variables(namesOf(key))])];
+    const clauses = [
+      now(index, [bucket, ...variables(namesOf(key))], [live]),
+      now(port(copyName('scanned', row)), args, [...isScanned, live]),
+    ];
+    expansion.addClauses(role, clauses, role);
   }
 }
 

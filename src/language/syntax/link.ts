@@ -61,12 +61,8 @@ export interface Linked {
   readonly errors: readonly Diagnostic[];
 }
 
-/** Links and parses the files that can be read. `more` are templates that no declaration asks for. */
-export function parseWithImports(
-  main: Source,
-  read: ImportReader,
-  more: readonly TemplateName[] = [],
-): Linked {
+/** Links and parses the files that can be read. */
+export function parseWithImports(main: Source, read: ImportReader): Linked {
   const linker = new Linker(main, read);
   const roots = filesOf(main).filter(({ path }) => path === MAIN || path === OPTIONS_FILE);
   const declarations = linker.withImports(roots.flatMap(({ path }) => linker.itemsOf(path)));
@@ -82,8 +78,7 @@ export function parseWithImports(
     if (!logs.some(({ span }) => span === log.span)) logs.push(log);
   }
   const templates = new Map<TemplateName, readonly Item[]>();
-  const added = more.map((name) => [name, { start: 0, end: 0 }] as const);
-  for (const [name, span] of [...templatesFor(items), ...added]) {
+  for (const [name, span] of templatesFor(items, main)) {
     const path = `std/${name}.ir`;
     const failure = linker.link(path);
     if (failure === null)

@@ -6,7 +6,7 @@ import { filesOf } from '../../base/linked-source.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
 import { parameterValues, withParameters } from '../ir/constant.ts';
-import { type Design, designOf, directDesign } from '../ir/design.ts';
+import { type Design, designOf, directDesign, servicesOf } from '../ir/design.ts';
 import { codePlacesIn } from '../ir/method.ts';
 import { namesIn } from '../ir/names.ts';
 import type { Program } from '../ir/program.ts';
@@ -14,11 +14,12 @@ import { channelNamed, roleNamed, visibleIn } from '../ir/schema.ts';
 import type { SourceTypes } from '../ir/type.ts';
 import { validateProgram } from '../ir/validate.ts';
 import { contractProgram } from '../replication/contract.ts';
-import { type Expanded, expand, type Library, type TemplateName } from '../replication/expand.ts';
+import { type Expanded, expand, type Library } from '../replication/expand.ts';
 import type { Module } from '../replication/expansion.ts';
 import { bucketsOf } from '../replication/movable.ts';
 import type { Log } from '../replication/ports.ts';
 import { whyRepliesStray } from '../replication/stray-replies.ts';
+import { whyNotWithoutLog } from '../replication/unreplicated.ts';
 import type { LogItem } from './ast.ts';
 import type { TypeListener } from './check/context.ts';
 import { portsIn } from './check/log.ts';
@@ -37,8 +38,6 @@ export interface LoadOptions {
   readonly set?: Readonly<Record<string, number>>;
   /** Supplies the imported files that the text does not include yet. */
   readonly readImport?: ImportReader;
-  /** Templates to link although no declaration asks for them. */
-  readonly templates?: readonly TemplateName[];
 }
 
 /** A program without errors, with its source and warnings. */
@@ -70,9 +69,9 @@ export interface Checked {
 /** Loads a program. If there is any error, returns all errors and warnings in source order. */
 export function loadProgram(
   main: Source,
-  { set = {}, readImport = noImports, templates }: LoadOptions = {},
+  { set = {}, readImport = noImports }: LoadOptions = {},
 ): Result<Checked, readonly Diagnostic[]> {
-  const linked = parseWithImports(main, readImport, templates);
+  const linked = parseWithImports(main, readImport);
   if (linked.errors.length > 0) return err(inSourceOrder(linked.errors));
   return checkLinked(linked, set).loaded;
 }
@@ -166,7 +165,7 @@ export function contractOf(
   return { ...checked, ...programs, spans, writtenSpans: spans, contractOf: log };
 }
 
-/** A program whose replicated roles are expanded by a design. */
+/** A program whose services are expanded by a design. */
 export interface Designed extends Checked, Pick<Expanded, 'services' | 'families' | 'movable'> {
   readonly design: Design;
 }
@@ -193,6 +192,7 @@ export function withDesign(
   const { written, library, writtenSpans } = checked;
   const misfit = whyDesignMisfits(written, design);
   if (misfit !== null) return err(misfit);
+  if (!library.templates.has('handover')) return err('its text lacks the templates of moves');
   const bucketed = buckets.kind === 'ok' && { buckets: buckets.value };
   const expanded = expand(written, library, { replicates: true, design, ...bucketed });
   for (const [channel, relation] of expanded.expiries) {
@@ -209,7 +209,7 @@ export function withDesign(
   return ok({ ...checked, design, services, families, movable, program, spans });
 }
 
-/** Expands the direct design, in which each replicated role keeps all its facts in one bucket. */
+/** Expands the direct design, in which each role keeps all its facts in one bucket. */
 export function expandWithoutKeys(checked: Checked): Designed {
   const designed = withDesign(checked, directDesign(checked.written, null));
   invariant(designed.kind === 'ok', 'a design without keys or batches fits every program');
@@ -220,7 +220,13 @@ function whyDesignMisfits(written: Program, design: Design): string | null {
   const hidden = written.functions.find(({ name }) => builtinsOfBatching.includes(name));
   for (const [name, service] of Object.entries(design)) {
     const role = roleNamed(written, name);
-    if (role?.log === undefined) return `\`${name}\` is not a replicated role`;
+    if (role === undefined || !servicesOf(written).includes(role)) {
+      return `\`${name}\` is not a replicated role`;
+    }
+    if (role.log === undefined) {
+      const obstacle = whyNotWithoutLog(written, role, service);
+      if (obstacle !== null) return obstacle;
+    }
     if (hidden !== undefined && service.isBatched) {
       return `the function \`${hidden.name}\` hides the built-in one, which batching needs`;
     }
@@ -245,7 +251,7 @@ function expansionsOf(
   library: Library,
   spans: ProgramSpans,
 ): Pick<Checked, 'program' | 'specification' | 'spans'> {
-  const isFlat = [...library.templates.keys()].every((name) => name === 'contract');
+  const isFlat = !library.templates.has('sessions') && !library.templates.has('replica');
   if (isFlat) return { program: written, specification: written, spans };
   const expanded = expand(written, library, { replicates: true });
   const program = { ...expanded.program, written };

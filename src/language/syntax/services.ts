@@ -1,6 +1,6 @@
 /** Finds the logs and templates that the declarations of a program ask for. */
 
-import { withFile } from '../../base/linked-source.ts';
+import { filesOf, withFile } from '../../base/linked-source.ts';
 import type { Source, Span } from '../../base/source.ts';
 import { bucketTemplates } from '../replication/buckets.ts';
 import type { TemplateName } from '../replication/expand.ts';
@@ -55,8 +55,14 @@ export function logRequests(items: readonly Item[]): readonly LogRequest[] {
   return needsDefault ? [...named, { text: DEFAULT_LOG, span: all.span, isPath: false }] : named;
 }
 
+/** The templates that make a role without a log movable. No declaration asks for them. */
+export const moveTemplates: readonly TemplateName[] = ['delays', ...bucketTemplates];
+
 /** Returns the templates that the program may use, each with the place that asks for it. */
-export function templatesFor(items: readonly Item[]): ReadonlyMap<TemplateName, Span> {
+export function templatesFor(
+  items: readonly Item[],
+  source: Source,
+): ReadonlyMap<TemplateName, Span> {
   const templates = new Map<TemplateName, Span>();
   const flags = items.flatMap((item) => (item.kind === 'channel' ? item.flags : []));
   const once = flags.find(({ name }) => name === 'once');
@@ -67,6 +73,10 @@ export function templatesFor(items: readonly Item[]): ReadonlyMap<TemplateName, 
     for (const name of names) templates.set(name, log.span);
     const hasJavaScript = items.some((item) => item.kind === 'function' && item.code != null);
     if (hasJavaScript) templates.set('audit', log.span);
+  }
+  const linked = filesOf(source).map(({ path }) => path);
+  if (log === undefined && moveTemplates.every((name) => linked.includes(`std/${name}.ir`))) {
+    for (const name of moveTemplates) templates.set(name, { start: 0, end: 0 });
   }
   const declared = items.find((item) => item.kind === 'log');
   if (declared !== undefined) templates.set('contract', declared.name.span);

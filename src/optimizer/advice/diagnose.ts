@@ -15,7 +15,7 @@ import { atomsOf, type Clause, readsOf } from '../../language/ir/clause.ts';
 import type { Role } from '../../language/ir/program.ts';
 import { isExternal, onceChannels, roleNamed } from '../../language/ir/schema.ts';
 import type { LoadProfile } from '../../language/plan/load-profile.ts';
-import type { Checked } from '../../language/syntax/load.ts';
+import type { Checked, Designed } from '../../language/syntax/load.ts';
 import type { Leaf } from '../extract/plan-table.ts';
 import {
   busyNames,
@@ -67,27 +67,39 @@ export function diagnose(input: DiagnosisInput, leaf: Leaf): Diagnosis | null {
 }
 
 /**
- * Explains a role with a log or with sessions by the clauses that the user wrote, and by the
+ * Explains a role with a log, buckets or sessions by the clauses that the user wrote, and by the
  * declaration that adds the rest. Returns nothing for other roles.
  */
 function causesAsWritten({ checked, profile }: DiagnosisInput, name: string): readonly Cause[] {
   const { written: program, writtenSpans: spans } = checked;
   const role = roleNamed(program, name);
-  const [request] = onceChannels(program, name);
-  if (role === undefined || (role.log === undefined && request === undefined)) return [];
+  const added = role && addedObstacle(checked, role);
+  if (!role || !added) return [];
   const component = { program, role, clauses: role.clauses };
   const subject = { checked: { ...checked, program, spans }, profile, component };
-  const added =
-    role.log === undefined && request !== undefined
-      ? {
-          span: defined(spans.channel(request.name), 'source channels have a span'),
-          reason: `\`${request.name}\` is \`once\`, and no rule partitions the sessions of the clients`,
-        }
-      : {
-          span: roleSpan(subject.checked, role),
-          reason: `the replicas of \`${name}\` execute all commands in the order of one log`,
-        };
   return [...keyConflicts(subject, 'all'), { rule: PARTITION_RULE, ...added }];
+}
+
+function addedObstacle(checked: Checked | Designed, role: Role): Omit<Cause, 'rule'> | null {
+  const { written, writtenSpans: spans } = checked;
+  const { name, log } = role;
+  const [request] = onceChannels(written, name);
+  const hasBuckets = 'movable' in checked && checked.movable.some((each) => each.name === name);
+  const span = roleSpan({ ...checked, spans }, role);
+  const hasOthers = written.roles.some((each) => each !== role && !each.external);
+  const remedy = hasBuckets && hasOthers ? '; --fixed allows several' : '';
+  if (log !== undefined) {
+    const reason = `the replicas of \`${name}\` execute all commands in the order of one log`;
+    return { span, reason: reason + remedy };
+  }
+  if (request !== undefined) {
+    return {
+      span: defined(spans.channel(request.name), 'source channels have a span'),
+      reason: `\`${request.name}\` is \`once\`, and only groups of one durable role partition sessions`,
+    };
+  }
+  const reason = `\`apply\` moves the state of \`${name}\` as a whole; --fixed lets rules divide it`;
+  return hasBuckets ? { span, reason } : null;
 }
 
 /**

@@ -223,10 +223,13 @@ function rankByThroughput({
   request,
   machinesMax,
   periodSweep,
-  period: original,
+  period: baseline,
 }: Problem): readonly PlanForest[] {
   const best = fastestWithin(periodSweep, machinesMax);
   if (best === null) return [];
+  // The original is deployed with its buckets, so their cost alone is no reason for more machines.
+  const root = at(tables, 0);
+  const original = Math.max(baseline, root.sharedOn ? 0 : originalForest(root).period);
   const margin = 1 + toleranceOf(request.model, request.machinesMax);
   const smallestNear = ({ period }: PlanForest): PlanForest => {
     // A plan with shared hosts is smaller than the original, but that is no reason to accept a slower one.

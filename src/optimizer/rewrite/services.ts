@@ -1,11 +1,11 @@
 /**
- * The e-graph of a program's replicated services, whose terms say how each one is expanded (ADR 46).
+ * The e-graph of a program's services, whose terms say how each one is expanded (ADR 46).
  * The operators of each sort are:
  *
  * ```
  * program  program(service...)
  * service  replicated(log, role) | bucketed<keys>(log, role) | partitioned<keys>(log, role)
- * log      log<name> | batched<name> | marked<reads>(log)
+ * log      log<name> | batched<name> | marked<reads>(log) | disk       `disk` stands for no log
  * role     role<name> | keyed<keys>(role)       the role, with keys by which it can be partitioned
  *          | reading<reads>(role)               the role, with requests that change no state
  * ```
@@ -21,7 +21,7 @@ import type { Pattern } from '../../egraph/match/pattern.ts';
 import { parseRule } from '../../egraph/match/pattern-text.ts';
 import type { Rule as EGraphRule } from '../../egraph/rule.ts';
 import { saturate as saturateEGraph } from '../../egraph/saturate.ts';
-import { asSequential } from '../../language/ir/design.ts';
+import { asSequential, servicesOf } from '../../language/ir/design.ts';
 import { type Keys, printKeys } from '../../language/ir/partition-key.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
@@ -89,17 +89,18 @@ export async function saturateServices(
   options: Pick<SaturateOptions, 'solver' | 'limits' | 'signal'>,
 ): Promise<ServiceSpace> {
   const egraph = new EGraph<ServicePayload>();
-  const replicated = written.roles.filter(({ log }) => log !== undefined);
-  const { keysOf, declined } = await findKeys(written, replicated.length > 0 ? rules : [], options);
-  const reader = rules.find(({ needsReads }) => needsReads);
-  const services = replicated.map((declared) => {
+  const roles = servicesOf(written);
+  const { keysOf, declined } = await findKeys(written, roles.length > 0 ? rules : [], options);
+  const services = roles.map((declared) => {
     const { name, log } = declared;
+    const reader = rules.find(({ needsReads }) => needsReads && log !== undefined);
     const role = egraph.add('role', [], name);
     const { reads, refused } = findReads(written, declared, reader);
     if (reads.length > 0) egraph.union(role, egraph.add('reading', [role], reads));
     declined.push(...refused);
     for (const keys of keysOf(name)) egraph.union(role, egraph.add('keyed', [role], keys));
-    return egraph.add('replicated', [egraph.add('log', [], log), role]);
+    const order = log === undefined ? egraph.add('disk', []) : egraph.add('log', [], log);
+    return egraph.add('replicated', [order, role]);
   });
   const root = egraph.add('program', services);
   egraph.rebuild();
@@ -115,7 +116,7 @@ export async function saturateServices(
     written,
     egraph,
     root,
-    services: services.map((id, index) => termsOf(egraph, id, at(replicated, index).name)),
+    services: services.map((id, index) => termsOf(egraph, id, at(roles, index).name)),
     ruleOf: new Map(rules.map((rule) => [operatorOf(rule), rule])),
     declined,
   };
@@ -142,7 +143,7 @@ function termsOf(egraph: EGraph<ServicePayload>, id: ClassId, role: string): Ser
       const reads = isNames(names) ? names : null;
       return {
         role,
-        isBatched: op !== 'log',
+        isBatched: op === 'batched' || op === 'marked',
         keys,
         hasGroups,
         reads,
@@ -205,11 +206,10 @@ async function findKeys(
   if (finders.length === 0) return { keysOf: () => [], declined: [] };
   const search = { ...options, rules: finders, routeClients: true, rate: () => 1 };
   const { applications, declined } = await saturate(asSequential(written), search);
-  const isReplicated = (name: string): boolean =>
-    defined(roleNamed(written, name), 'a role').log !== undefined;
+  const isService = (name: string) => servicesOf(written).some((role) => role.name === name);
   const keysOf = (role: string): readonly Keys[] =>
     [...applications.values()].flatMap(({ match: { site, proposal } }) =>
       site.component.role === role && proposal.kind === 'partition' ? [proposal.policy] : [],
     );
-  return { keysOf, declined: declined.filter(({ at: role }) => isReplicated(role)) };
+  return { keysOf, declined: declined.filter(({ at: role }) => isService(role)) };
 }

@@ -77,10 +77,17 @@ export function logStatuses(
 }
 
 /** Lists what every plan of the program assumes of its templates and logs. */
-export function trustedParts({ written }: Checked, logs: readonly LogStatus[]): readonly string[] {
+export function trustedParts(
+  { written, library }: Checked,
+  logs: readonly LogStatus[],
+): readonly string[] {
   const hasSessions = written.channels.some(({ flags }) => flags.once);
   if (!isReplicated(written)) {
-    return hasSessions ? ['the sessions are correct (trusted, not proved)'] : [];
+    const parts = [
+      ...(hasSessions ? ['the sessions'] : []),
+      ...(library.templates.has('handover') ? ['the moves of keys'] : []),
+    ];
+    return parts.length === 0 ? [] : [`${parts.join(' and ')} are correct (trusted, not proved)`];
   }
   const templates = `the replica${hasSessions ? ', the sessions' : ''} and the moves of keys`;
   return [

@@ -267,16 +267,12 @@ export function dataOf(shape: Shape, value: Value): unknown {
     case 'enum':
       return shape.variants[value as number] ?? value;
     case 'record': {
-      let data: Record<string, unknown> = {};
-      let at = 0;
-      for (const { name, type } of shape.fields) {
-        const part = parts[at++] as Value;
-        if (!isVisible(type)) continue;
-        // An assignment to `__proto__` would not create a field.
-        if (name === '__proto__') data = { ...data, [name]: dataOf(type, part) };
-        else data[name] = dataOf(type, part);
+      const entries: [string, unknown][] = [];
+      for (const [at, { name, type }] of shape.fields.entries()) {
+        if (isVisible(type)) entries.push([name, dataOf(type, parts[at] as Value)]);
       }
-      return data;
+      // `fromEntries` defines properties, so that even a column `__proto__` becomes a field.
+      return Object.fromEntries(entries);
     }
     case 'tuple':
       return shape.items.flatMap((item, at) =>

@@ -9,9 +9,6 @@ import type { GroupHosts, GroupInterface } from '../client/catalog.ts';
 import type { Field } from '../client/service.ts';
 import type { Spread } from '../emit/deployment.ts';
 
-/** The `log` of a release whose roles have none. */
-export const noLog = 'no log';
-
 export interface Release extends GroupInterface {
   /** The plan's `ir`, as it is. */
   readonly text: string;
@@ -25,7 +22,7 @@ export interface Release extends GroupInterface {
   readonly processes: number;
   /** True if the replicas of further groups would run on the same hosts. */
   readonly sharesHosts: boolean;
-  /** A text such as `batched paxos`. */
+  /** A text such as `batched paxos`, or `noLog`. */
   readonly log: string;
   readonly tolerates: number;
   /** Present if the plan has a placement. Only Kubernetes can follow it. */

@@ -2,11 +2,11 @@
 
 import { groupBy, sum } from '../../base/collections.ts';
 import { bucketCount } from '../../language/ir/buckets.ts';
+import { noLog } from '../../language/ir/design.ts';
 import { type Group, groupName, type Listing, type Move } from '../client/catalog.ts';
 import { printAddress } from '../wire/stream.ts';
 import { type Admin, isSettled, pendingBuckets } from './admin.ts';
 import type { GroupOperator, Inspection } from './group-operator.ts';
-import { noLog } from './release.ts';
 
 export interface GroupStatus extends Pick<Group, 'id' | 'isDirectory' | 'state'> {
   readonly name: string;

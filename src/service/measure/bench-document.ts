@@ -41,6 +41,8 @@ export interface BenchDocument extends Pick<DeploymentOptions, 'batching' | 'dur
   readonly program: string;
   readonly parameters: Readonly<Record<string, number>>;
   readonly engine: 'node' | 'dfir';
+  /** True if the plan ran with its directory and its controller. */
+  readonly isManaged: boolean;
   /** The cost model that chose the plan and made the predictions. */
   readonly model: string;
   readonly rewrites: number;
@@ -64,8 +66,9 @@ export function benchDocument(
     durability,
     seed,
     engine,
+    isManaged,
     cores,
-  }: DeploymentOptions & Pick<BenchDocument, 'engine'> & { readonly cores: number },
+  }: DeploymentOptions & Pick<BenchDocument, 'engine' | 'isManaged'> & { readonly cores: number },
 ): BenchDocument {
   const predicted = plan.plan.predicted.throughput / plan.original.predicted.throughput;
   const original = sideOf(plan.original, sides.original, at(trials, 0).history);
@@ -82,6 +85,7 @@ export function benchDocument(
     program: plan.program.name,
     parameters: plan.program.parameters,
     engine,
+    isManaged,
     model: plan.cost.model,
     rewrites: plan.trace.length,
     plan: plan.certificate.digest,

@@ -19,7 +19,13 @@ import type { ThrottleSetting } from '../runtime/throttle.ts';
 import { systemClock } from '../wire/event-loop.ts';
 import { targetLeader } from './leader-search.ts';
 import type { HistoryVerdict, RetryPolicy } from './load-protocol.ts';
-import { type SystemUnderTest, startSystem, stopSystem } from './system-under-test.ts';
+import {
+  type Launcher,
+  launchFixed,
+  type SystemUnderTest,
+  startSystem,
+  stopSystem,
+} from './system-under-test.ts';
 import {
   MeasurementFailure,
   measureWindow,
@@ -53,6 +59,8 @@ export interface CapacitySettings {
   readonly deployment: DeploymentOptions;
   /** Returns the options that differ for the program with this name. */
   readonly overrides?: (name: string) => Partial<DeploymentOptions>;
+  /** By the name of a program. The others get a fixed deployment. */
+  readonly launchers?: ReadonlyMap<string, Launcher>;
 }
 
 /** The machine that runs the measurement. */
@@ -225,6 +233,7 @@ class Run {
     const clients = Math.max(this.#settings.clients ?? clientsMax, keys);
     const folder = join(deployment.folder, name);
     const system = await startSystem(`the ${name}`, program, {
+      launch: this.#settings.launchers?.get(name) ?? launchFixed,
       deployment: { ...deployment, clients: Math.max(clients, deployment.clients), folder },
       retryPolicy: retryPolicyOf(program, 1),
       clients,

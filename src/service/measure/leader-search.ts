@@ -4,6 +4,7 @@
  */
 import { sum } from '../../base/collections.ts';
 import { baseRole } from '../../language/ir/schema.ts';
+import { membersOf } from '../../language/ir/size.ts';
 import { readNodes, type SystemUnderTest } from './system-under-test.ts';
 
 const trialCommands = 12;
@@ -13,10 +14,11 @@ const trialCommands = 12;
  * messages from the other members of its role.
  */
 export async function targetLeader(system: SystemUnderTest): Promise<void> {
-  const { program, supervisor, load } = system;
+  const { program, directory, load } = system;
   const to = program.workload?.commands[0]?.to;
-  if (to === undefined) return;
-  const members = supervisor.topology.members(to);
+  // The router of a managed deployment chooses the members, as it does for applications.
+  if (to === undefined || directory.length > 0) return;
+  const members = membersOf(program, to);
   if (members < 2) return;
   const base = baseRole(program, to);
   const sentByOthers = async (member: number): Promise<number> => {

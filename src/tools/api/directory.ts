@@ -39,5 +39,6 @@ export function loadDirectory(f: number): ExpandedProgram {
 
 /** Returns the directory that this compiler gives a plan. It survives as many crashes as the weakest log. */
 export function directoryFor({ plan }: PlanDocument): ExpandedProgram {
-  return loadDirectory(Math.min(...(plan.groups ?? []).map(({ tolerates }) => tolerates)));
+  const tolerated = plan.groups?.map(({ tolerates }) => tolerates) ?? [0];
+  return loadDirectory(Math.min(...tolerated));
 }

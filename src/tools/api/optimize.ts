@@ -1,15 +1,25 @@
-/** Completes the optimizer's plan with its directory. The optimizer itself reads no shipped file. */
+/** Adds the shipped files that a plan needs to move buckets. The optimizer itself reads none. */
 
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { ok, type Result } from '../../base/result.ts';
-import { type Optimized, type OptimizeRequest, optimize } from '../../optimizer/optimize.ts';
+import { loadProgram } from '../../language/syntax/load.ts';
+import {
+  allowsFixed,
+  type Optimized,
+  type OptimizeRequest,
+  optimize,
+} from '../../optimizer/optimize.ts';
 import { directoryFor } from './directory.ts';
+import { withMoveTemplates } from './templates.ts';
 
 /** Like `optimize`. Only a plan with buckets gets a directory. */
 export async function optimizeWithDirectory(
   request: OptimizeRequest,
 ): Promise<Result<Optimized, readonly Diagnostic[]>> {
-  const result = await optimize(request);
+  const loaded = loadProgram(request.source, { set: request.set ?? {} });
+  if (loaded.kind === 'err') return loaded;
+  const { source } = allowsFixed(request) ? loaded.value : withMoveTemplates(loaded.value);
+  const result = await optimize({ ...request, source });
   if (result.kind === 'err' || !result.value.hasBuckets) return result;
   const { document } = result.value;
   return ok({ ...result.value, document: { ...document, directory: directoryFor(document).text } });

@@ -1,32 +1,26 @@
 /** Describes the text of a plan, and that of its directory, as a controller needs them. */
 
-import { at, defined, invariant } from '../../base/assert.ts';
+import { at, defined } from '../../base/assert.ts';
 import { sha256 } from '../../base/digest.ts';
-import { wireTopology } from '../../engine/exec/topology.ts';
+import { clientFacingNodes, wireTopology } from '../../engine/exec/topology.ts';
 import type { MovableRole } from '../../language/ir/buckets.ts';
 import { parameterValues, withParameters } from '../../language/ir/constant.ts';
+import { noLog } from '../../language/ir/design.ts';
 import { printProgram } from '../../language/ir/print/program.ts';
 import type { Program } from '../../language/ir/program.ts';
-import { channelNamed, isReplicated, roleNamed } from '../../language/ir/schema.ts';
+import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
 import { idempotentIdMin } from '../../language/ir/sessions.ts';
 import { machinesOf } from '../../language/ir/size.ts';
 import { hasLattice, type SourceTypes } from '../../language/ir/type.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
 import { bindingPlacement } from '../../language/plan/machines.ts';
-import { bucketTemplates } from '../../language/replication/buckets.ts';
 import type { TemplateName } from '../../language/replication/expand.ts';
 import { bucketsOf } from '../../language/replication/movable.ts';
-import {
-  type Checked,
-  type Designed,
-  expandWithoutKeys,
-  loadProgram,
-} from '../../language/syntax/load.ts';
+import type { Checked, Designed } from '../../language/syntax/load.ts';
 import { describeService } from '../../service/client/describe.ts';
-import { noLog, type Release, type Target, withSpread } from '../../service/manage/release.ts';
+import { type Release, type Target, withSpread } from '../../service/manage/release.ts';
 import { clausePlaces } from './clause-places.ts';
 import { directoryFor, type ExpandedProgram, loadDirectory } from './directory.ts';
-import { readShipped } from './import-files.ts';
 import type { Texts } from './load.ts';
 import { placementOf } from './placement.ts';
 
@@ -36,13 +30,10 @@ export function targetOfPlan(texts: Texts, document: PlanDocument): Target | str
   const { design, ir, plan, cost } = document;
   const buckets = bucketsOf(original.written, design ?? {});
   if (buckets.kind === 'err') return buckets.error;
-  if (!isReplicated(original.written)) {
-    return 'its plan rewrites a role without a log; run the program itself, or optimize it with --tolerate 0';
-  }
-  if (design === undefined || base === undefined) {
-    return 'its plan has no buckets; optimize the program again';
-  }
   if (cost.routeClients) return 'its clients address partitions; optimize without --route-clients';
+  if (design === undefined || base === undefined) {
+    return 'its plan has no buckets; optimize the program again, without --fixed';
+  }
   const directory = directoryFor(document);
   const groups = plan.groups?.[0]?.count ?? 1;
   const isShared = running.program.hosts !== undefined;
@@ -65,20 +56,6 @@ export function targetOfProgram(original: Checked, base: Designed): Target {
   const directory = loadDirectory(release.tolerates);
   const placement = placementOf(base, directory.base.program, { isShared: true, loads: [] });
   return { release, groups: 1, capacity: 0, directory: releaseOfExpansion(directory), placement };
-}
-
-/** Like `targetOfProgram`, for a program whose roles cannot have buckets by key. */
-export function targetWithoutKeys(program: Checked): Target {
-  const original = isReplicated(program.written) ? program : withBucketTemplates(program);
-  return targetOfProgram(original, expandWithoutKeys(original));
-}
-
-function withBucketTemplates({ source, program }: Checked): Checked {
-  const set = Object.fromEntries(parameterValues(program));
-  const templates = ['delays', ...bucketTemplates] as const;
-  const loaded = loadProgram(source, { set, readImport: readShipped, templates });
-  invariant(loaded.kind === 'ok', 'a program that has loaded loads with the templates too');
-  return loaded.value;
 }
 
 function releaseOfExpansion({ original, base, text }: ExpandedProgram): Release {
@@ -153,15 +130,10 @@ function withRowTypes(
 }
 
 function facingNodes(program: Program): Release['facing'] {
-  const { nodes } = wireTopology(program, {});
+  const topology = wireTopology(program, {});
   const entries = program.roles
     .filter(({ external }) => external)
-    .map(({ name }) => {
-      const partners = program.channels.flatMap(({ from, to }) =>
-        [from, to].includes(name) ? [from, to] : [],
-      );
-      return [name, nodes.filter(({ role }) => partners.includes(role)).map((node) => node.name)];
-    });
+    .map((role) => [role.name, clientFacingNodes(topology, [role]).map(({ name }) => name)]);
   return Object.fromEntries(entries);
 }
 

@@ -4,14 +4,18 @@
  */
 
 import { join } from 'node:path';
-import { at } from '../../base/assert.ts';
+import { at, invariant } from '../../base/assert.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
-import { filesOf } from '../../base/linked-source.ts';
+import { filesOf, withFile } from '../../base/linked-source.ts';
 import { err, type Result } from '../../base/result.ts';
 import type { Source, Span } from '../../base/source.ts';
+import { parameterValues } from '../../language/ir/constant.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
+import { bucketsOf } from '../../language/replication/movable.ts';
 import { type ImportReader, linkImports } from '../../language/syntax/link.ts';
-import { readText } from './import-files.ts';
+import { type Checked, loadProgram } from '../../language/syntax/load.ts';
+import { moveTemplates } from '../../language/syntax/services.ts';
+import { readShipped, readText } from './import-files.ts';
 import { apiMessages } from './messages.ts';
 import { shippedFolders } from './shipped-folder.ts';
 
@@ -23,6 +27,21 @@ export function linkProgram(
   const linked = linkImports(main, read);
   const errors = linked.kind === 'ok' ? templateErrors(linked.value) : [];
   return errors.length === 0 ? linked : err(errors);
+}
+
+/** Links the templates of moves to a program that can have buckets. A log has linked them already. */
+export function withMoveTemplates(checked: Checked): Checked {
+  const { written, library } = checked;
+  if (library.templates.has('handover') || bucketsOf(written, {}).kind === 'err') return checked;
+  let { source } = checked;
+  for (const path of moveTemplates.map((name) => `std/${name}.ir`)) {
+    const text = readShipped(path);
+    invariant(text.kind === 'ok', 'the templates are shipped');
+    source = withFile(source, path, text.value);
+  }
+  const loaded = loadProgram(source, { set: Object.fromEntries(parameterValues(checked.program)) });
+  invariant(loaded.kind === 'ok', 'a program that has loaded loads with the templates too');
+  return loaded.value;
 }
 
 /** Reports each template of a linked text that differs from the shipped one. */

@@ -14,7 +14,6 @@ import type { Context } from './context.ts';
 import { EXIT, type ExitStatus } from './exit-status.ts';
 import { type Failure, inputError, loadFailure, showDiagnostics, sourceError } from './failure.ts';
 import type { ProgramText } from './input/files.ts';
-import { withSingleReplicas } from './input/program-text.ts';
 import { localRecords } from './input/proof-records.ts';
 import type { Job } from './options/optimizer.ts';
 import { refutedRewriteTexts, warnIfUncertified } from './report/certificate.ts';
@@ -65,11 +64,9 @@ async function optimizeWithFallback(
 ): Promise<Result<JobResult, Failure>> {
   const first = await optimizeText(context, text, job);
   if (first.kind === 'err') return first;
-  const { optimized, original, interrupted } = first.value;
-  if (optimized.reached || interrupted !== null) return first;
-  const fallback = text.fallback ?? withSingleReplicas(text, original);
-  if (fallback === null) return first;
-  const second = await optimizeText(context, fallback, job);
+  const { optimized, interrupted } = first.value;
+  if (optimized.reached || interrupted !== null || text.fallback === undefined) return first;
+  const second = await optimizeText(context, text.fallback, job);
   // A log needs more machines and zones, and may not get them.
   if (second.kind === 'err') return first;
   return second.value.interrupted === null ? ok(better(first.value, second.value)) : second;

@@ -7,9 +7,10 @@ import { CompiledEvaluator } from '../../../src/engine/exec/evaluator.ts';
 import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
 import { memberCount } from '../../../src/engine/exec/topology.ts';
 import type { Fact } from '../../../src/engine/exec/value.ts';
+import { noLog } from '../../../src/language/ir/design.ts';
 import { roleNamed } from '../../../src/language/ir/schema.ts';
 import { programOf } from '../../../src/service/manage/release-program.ts';
-import { compiled, counters } from './support/programs.ts';
+import { compiled, counters, unreplicated } from './support/programs.ts';
 
 const [copying, released, dropped, receiving, adopted] = [1, 2, 3, 4, 5];
 
@@ -17,8 +18,11 @@ const [copying, released, dropped, receiving, adopted] = [1, 2, 3, 4, 5];
 const moved = [0, 4093, 8186] as const;
 const isInBucket0 = (k: number): boolean => ((k % 4093) * 159) % 256 === 0;
 
-test('a move takes as many steps beside 5,000 other keys as beside 50', async () => {
-  const { release } = await compiled(counters);
+test.for([
+  ['with a log', compiled],
+  ['without a log', unreplicated],
+] as const)('a move %s takes as many steps beside 5,000 keys as beside 50', async ([, compile]) => {
+  const { release } = await compile(counters);
   const { channels, tables } = at(release.roles, 0);
   const total = at(tables, 0);
   const program = programOf(release, 0);
@@ -54,7 +58,7 @@ test('a move takes as many steps beside 5,000 other keys as beside 50', async ()
     for (let page = 0; page * 1000 < rows.length; page++)
       send(total.stage, 1, page, false, rows.slice(page * 1000, (page + 1) * 1000));
     stepsOf(adopted, 1, 256);
-    run({ kind: 'timer', timer: 'report' });
+    if (release.log !== noLog) run({ kind: 'timer', timer: 'report' });
 
     // The first key is in the checkpoint, and the later changes are not.
     send('take', moved[1]);

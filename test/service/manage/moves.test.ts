@@ -16,7 +16,14 @@ import { checkedOf, readImport } from '../../support/protocols.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
 import { compartmentalized } from '../migrate/support.ts';
 import { MemoryDeployment } from './support/memory-deployment.ts';
-import { compiled, counters, managed, repeat, TicketChecker } from './support/programs.ts';
+import {
+  compiled,
+  counters,
+  managed,
+  repeat,
+  TicketChecker,
+  unreplicated,
+} from './support/programs.ts';
 
 const batched = { counters: { isBatched: true, hasGroups: false, keys: null } };
 
@@ -62,6 +69,19 @@ test('a service grows and shrinks, and an idempotency key follows its bucket', a
       1, 1, 1, 2,
     ]);
   });
+});
+
+test('a role without a log grows by groups, and reports their load', async () => {
+  const one = await unreplicated(counters);
+  const deployment = new MemoryDeployment(one);
+  await deployment.play(() =>
+    underLoad(deployment, async () => {
+      await deployment.apply(withGroups(one, 2));
+      const { groups } = await readStatus(deployment.admin, 2000);
+      const loads = groups.filter(({ isDirectory }) => !isDirectory).map((each) => each.measured);
+      expect(loads.map(({ commandsPerSecond }) => commandsPerSecond > 20)).toEqual([true, true]);
+    }),
+  );
 });
 
 test('a client returns to its batcher after it has had to use another', async () => {
@@ -249,8 +269,11 @@ channel tag(c: client, id: int, k: int, t: int): client -> server once
 channel reminded(id: int): server -> client
 channel tagged(id: int, tags: int, rings: int): server -> client`;
 
-test('delays, waiting requests and lattices move', soak, async () => {
-  const target = await compiled(reminders);
+test.for([
+  ['with a log', compiled],
+  ['without a log', unreplicated],
+] as const)('delays, waiting requests and lattices move %s', soak, async ([, compile]) => {
+  const target = await compile(reminders);
   const deployment = new MemoryDeployment(target);
   await deployment.play(async () => {
     const client = await deployment.client();
@@ -304,8 +327,7 @@ test('a program with two replicated roles moves one after the other', soak, asyn
 });
 
 test('two roles get a log and lose it again', soak, async () => {
-  const checked = checkedOf({ name: 'test.ir', text: pipeline }, { readImport });
-  const bare = await managed({ texts: { running: checked, original: checked } });
+  const bare = await unreplicated(pipeline);
   const replicated = await compiled(pipeline);
   const deployment = new MemoryDeployment(bare);
   await deployment.play(async () => {

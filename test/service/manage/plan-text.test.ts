@@ -137,10 +137,11 @@ test('a group stays only if the new plan has a group on its hosts', () => {
   expect(activeIn(changed(moved, apart, 2))).toEqual([4, 5, 6]);
 });
 
-test('an unchanged plan without a log is managed like its program', soak, async () => {
+test.for([1, 3])('a plan without a log on %i machines can get one', soak, async (machines) => {
   freshFolder();
   writeFileSync('counters.ir', counters);
-  expect(await run('counters.ir', '--machines=1', '-o', 'plan.json')).toMatchObject({ status: 0 });
+  const planned = await run('counters.ir', `--machines=${machines}`, '-o', 'plan.json');
+  expect(planned).toMatchObject({ status: 0 });
   const { post } = await served('plan.json');
   expect(await post('take', { k: 0 })).toMatchObject({ n: 1 });
   const applied = await run('apply', 'counters.ir', '--tolerate=1', '--folder=data');

@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { root } from '../../support/files.ts';
 import { integration, soak } from '../../support/tiers.ts';
 import { freshFolder, run, runProcess } from '../../tools/cli/support.ts';
+import { counters } from '../manage/support/programs.ts';
 
 test.each([
   [['--engine', 'flink'], 'there is no engine `flink`'],
@@ -75,6 +76,27 @@ test('a run measures both sides, checks the histories and cleans up', integratio
   expect(readFileSync(path('plot.svg'), 'utf8')).toContain('plan: server');
   expect(existsSync(path('original/data'))).toBe(false);
   expect(survivors(folder)).toEqual([]);
+});
+
+test('a plan with buckets is measured with its directory', integration, async () => {
+  const folder = freshFolder();
+  writeFileSync('counters.ir', counters);
+  const { status, out } = await runProcess(['bench', 'counters.ir', '--json', ...brief]);
+  const { isManaged, optimized } = JSON.parse(out);
+  expect([status, isManaged]).toEqual([0, true]);
+  expect(optimized.history).toMatchObject({ lost: 0, duplicated: 0, verdict: 'linearizable' });
+  const names = optimized.measured.nodes.map(({ name }: { name: string }) => name);
+  expect(names).toEqual(['g2/counters', 'g3/counters', 'g4/counters']);
+  expect(existsSync(join(folder, 'out/plan/groups'))).toBe(false);
+  expect(survivors(folder)).toEqual([]);
+});
+
+test('SIGINT stops a plan with its directory while it starts', soak, async () => {
+  const folder = freshFolder();
+  writeFileSync('counters.ir', counters);
+  const interrupt = { after: 'start the plan', signal: 'SIGINT' } as const;
+  const { status } = await runProcess(['bench', 'counters.ir', ...brief], { interrupt });
+  expect([status, survivors(folder)]).toEqual([130, []]);
 });
 
 test('a store that returns stale values fails the history check', soak, async () => {

@@ -14,6 +14,7 @@ vi.mock('../../../src/service/measure/system-under-test.ts', () => ({
     supervisor: { nodes: [{}], throttle: vi.fn() },
     load: { setRetryPolicy: vi.fn(), start: vi.fn(), drain: vi.fn(), check: vi.fn() },
   }),
+  launchFixed: vi.fn(),
   stopSystem: vi.fn(),
 }));
 

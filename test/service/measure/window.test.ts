@@ -10,7 +10,7 @@ function systemWith(totals: readonly number[]): SystemUnderTest {
   });
   const load = { failure: null, start() {}, async drain() {}, read: async () => readings.shift() };
   const supervisor = { nodes: [], failures: [], requestStatus() {} };
-  return { load, supervisor } as unknown as SystemUnderTest;
+  return { load, supervisor, directory: [] } as unknown as SystemUnderTest;
 }
 
 test.for([

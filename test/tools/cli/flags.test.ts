@@ -60,8 +60,8 @@ test.each([...optimizing, 'apply'])('%s takes every flag that chooses a plan', (
   const ignored = planning.flags
     .map((use) => `--${resolveFlag(use).name}`)
     .filter((flag) => !noticed.includes(flag));
-  // The first asks for no other plan, and the second conflicts with --allow-uncertified.
-  expect(ignored).toEqual(['--functions', '--certified-only']);
+  // The first two apply to a plan as well, and the last conflicts with --allow-uncertified.
+  expect(ignored).toEqual(['--fixed', '--functions', '--certified-only']);
 });
 
 test.each(optimizing)('%s passes those flags to the optimizer', async (name) => {

@@ -47,6 +47,8 @@ export type Running = Pick<
   | 'stop'
   | 'killAll'
   | 'metrics'
+  | 'requestStatus'
+  | 'throttle'
   | 'silentNodes'
 >;
 
@@ -143,8 +145,10 @@ export class Supervisor {
   async start({ inTurn }: { readonly inTurn?: boolean } = {}): Promise<StartProblem | null> {
     const { group, isSecure } = this.#options;
     if (group !== undefined) return this.#startAsGroup(group.authority, inTurn === true);
-    await Promise.all([this.#generateCode(), isSecure && this.#issueCredentials()]);
-    if (this.#problem === null) for (const record of this.#records) this.#spawn(record);
+    const binaries = new Map(this.#records.map((record) => [record, this.#binaryOf(record)]));
+    const needsCode = [...binaries.values()].includes(null);
+    await Promise.all([needsCode && this.#generateCode(), isSecure && this.#issueCredentials()]);
+    if (this.#problem === null) for (const each of binaries) this.#spawn(...each);
     const missing = (): readonly NodeRecord[] => this.#records.filter(({ wasReady }) => !wasReady);
     this.#schedule(this.#options.startMs, () => {
       if (this.#phase !== 'starting') return;
@@ -303,7 +307,11 @@ export class Supervisor {
     this.#cancels.add(cancel);
   }
 
-  #spawn(record: NodeRecord): void {
+  #binaryOf({ identity }: NodeRecord): string | null {
+    return this.#options.binaryOf(this.topology.program, identity);
+  }
+
+  #spawn(record: NodeRecord, binary: string | null = this.#binaryOf(record)): void {
     if (this.#phase === 'stopping') return;
     const { identity } = record;
     record.phase = 'starting';
@@ -312,7 +320,6 @@ export class Supervisor {
     record.onMetrics = [];
     record.upSince = null;
     record.lastMessageAt = systemClock.now();
-    const binary = this.#options.binaryOf(this.topology.program, identity);
     let child: NodeChild;
     try {
       child = this.#startChild(record, binary);

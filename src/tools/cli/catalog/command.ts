@@ -63,6 +63,7 @@ export const planning: FlagGroup = {
     'zone-delay',
     'route-clients',
     'no-partition',
+    'fixed',
     { name: 'model', detail: '(default: node, and in `bench` that of the engine)' },
     'functions',
     'rules',

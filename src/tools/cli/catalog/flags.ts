@@ -29,7 +29,7 @@ export const flags = {
   zones: { value: '<n>', help: 'spread the machines over n zones, and survive the loss of one' },
   'zone-delay': { value: '<ms>', help: 'the one-way delay between zones (default: 1)' },
   'route-clients': { help: 'let clients address partitions themselves, without a relay' },
-  'no-partition': { help: 'keep each replicated role on one log' },
+  'no-partition': { help: 'keep each sequential role in one group' },
   model: { value: '<name>', help: 'the cost model: node, dfir, published or a JSON file' },
   rules: { value: '<list>', help: 'the rewrite rules: all (default), published or their names' },
   'certified-only': { help: 'use only rewrites that are proved, which is the default' },
@@ -142,7 +142,7 @@ export const flags = {
   image: { value: '<name>', help: 'the container image (default: PROGRAM:HASH)' },
   namespace: { value: '<name>', help: 'the Kubernetes namespace (default: that of kubectl)' },
   storage: { value: '<size>', help: 'the size of each Kubernetes volume (default: 1Gi)' },
-  fixed: { help: "deploy exactly the plan's processes; `apply` is then impossible" },
+  fixed: { help: 'leave out the controller, and allow plans that `apply` cannot change' },
   autoscale: {
     value: '[percent]',
     help: 'change the plan within --machines, to keep the load below this share of its predicted throughput (default: 60)',

@@ -220,7 +220,7 @@ export const mainCommands: readonly CommandSpec[] = [
       { name: 'clients', detail: "from the program's workload" },
       'for',
     ],
-    advanced: ['engine', 'port', 'fixed', 'autoscale', ...runtimeFlags, 'json'],
+    advanced: ['engine', 'port', 'autoscale', ...runtimeFlags, 'json'],
     groups: [loading, planning],
     examples: [
       'optimize run latest --clients 64 --for 10',

@@ -15,9 +15,11 @@ import {
 } from '../../../engine/sim/faults.ts';
 import type { ClientEvent } from '../../../engine/sim/history.ts';
 import { printMessage, printTraceEvent, type TraceEvent } from '../../../engine/sim/trace.ts';
+import { retryMsOf } from '../../../engine/sim/workload.ts';
 import { invariantClaim } from '../../../engine/verify/counterexample.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { droppedInvariants } from '../../../language/ir/schema.ts';
+import type { MoveSimulation } from '../../../service/simulate/moves.ts';
 import { clausePlaces } from '../../api/clause-places.ts';
 import type { Explainer } from '../../api/explain.ts';
 import type { Texts } from '../../api/load.ts';
@@ -31,6 +33,7 @@ import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { type Failure, inputError, reportFailure, sourceError } from '../failure.ts';
 import { checkWritable } from '../input/files.ts';
+import { checkMoves } from '../input/moves.ts';
 import { readDeployable, selectContract } from '../input/read-program.ts';
 import {
   allParsed,
@@ -43,6 +46,7 @@ import {
   readSettings,
   unknownName,
 } from '../options/values.ts';
+import { failedMoves, withMoves } from '../report/moves-report.ts';
 import { provenanceReport } from '../report/provenance-report.ts';
 import { simulationReport } from '../report/sim-report.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
@@ -57,6 +61,7 @@ export interface SimFlags {
   readonly replay?: string;
   readonly set: readonly string[];
   readonly contract?: string;
+  readonly fixed?: boolean;
   readonly functions?: string;
   readonly history: boolean;
   readonly events: boolean;
@@ -100,7 +105,11 @@ export async function simCommand(
   const interrupt = watchInterrupts(terminal, null, 'reporting the run so far');
   const given = { set, functions };
   const read = await readDeployable(context, file, given);
-  const selected = read.kind === 'err' ? read : selectContract(read.value.texts, flags.contract);
+  if (read.kind === 'err') {
+    interrupt.dispose();
+    return reportFailure(terminal, read.error, flags.json);
+  }
+  const selected = selectContract(read.value.texts, flags.contract);
   if (selected.kind === 'err') {
     interrupt.dispose();
     return reportFailure(terminal, selected.error, flags.json);
@@ -129,9 +138,16 @@ export async function simCommand(
     functions,
     signal: interrupt.signal,
   });
+  // These flags ask about the first run.
+  const isFocused = isAsked || (flags.contract ?? flags.replay) !== undefined;
+  const seeds = flags.fixed || isFocused || statuses[result.verdict] !== EXIT.yes ? [] : [seed];
+  const { signal } = interrupt;
+  const checked = await checkMoves(read.value, file, seeds, { faults, functions, signal });
   interrupt.dispose();
+  if (checked.kind === 'err') return reportFailure(terminal, checked.error, flags.json);
+  const moves = checked.value;
   const provenance = explainer ? questions.value.map((each) => explainer.explain(...each)) : [];
-  printRun(context, { file, flags, texts, result, provenance, faults });
+  printRun(context, { file, flags, texts, result, moves, provenance, faults });
   if (flags.out !== undefined && result.run !== null) {
     const { writeSequenceSvg } = await import('../report/sequence-svg.ts');
     const title = `${program.name}, seed ${result.seed}: ${result.verdict}`;
@@ -143,7 +159,8 @@ export async function simCommand(
   const isMistaken = provenance.some(({ question, matches }) =>
     question === 'why' ? matches === 0 : matches > 0,
   );
-  return interrupt.status() ?? (isMistaken ? EXIT.no : statuses[result.verdict]);
+  const isWrong = isMistaken || failedMoves(moves) !== undefined;
+  return interrupt.status() ?? (isWrong ? EXIT.no : statuses[result.verdict]);
 }
 
 type Question = readonly [Explanation['question'], Query];
@@ -167,18 +184,20 @@ interface Run {
   readonly flags: SimFlags;
   readonly texts: Texts;
   readonly result: Simulation;
+  readonly moves: readonly MoveSimulation[];
   readonly provenance: readonly Explanation[];
   readonly faults: readonly string[];
 }
 
 function printRun(
   { terminal }: Context,
-  { file, flags, texts, result, provenance, faults }: Run,
+  { file, flags, texts, result, moves, provenance, faults }: Run,
 ): void {
   const { program } = texts.running;
   const { verdict } = result;
   if (flags.json) {
-    const { run, ...summary } = simulationDocument(result, faults);
+    const { run, ...first } = simulationDocument(result, faults);
+    const summary = withMoves(first, moves);
     const document = flags.events ? { ...summary, events: result.lastEvents, run } : summary;
     terminal.out.write(jsonText(provenance.length > 0 ? { ...document, provenance } : document));
   } else {
@@ -188,12 +207,12 @@ function printRun(
     const leading = failing ?? (verdict === 'stalls' ? result.lastEvents : []);
     const trace = leading.slice(-eventsShown).map(print);
     const events = flags.events ? result.lastEvents.map(print) : [];
-    const { workload } = program;
+    const workload = program.workload && { ...program.workload, retryMs: retryMsOf(program) };
     const history = flags.history ? result.history.map((each) => historyLine(program, each)) : [];
     const hasFaults = result.fault !== null || result.commandFaults.length > 0;
     const places = hasFaults ? clausePlaces(texts) : {};
     const dropped = droppedInvariants(texts.original.program, program);
-    const view = { dropped, places, file, result, faults, workload, trace, events, history };
+    const view = { dropped, places, file, result, moves, faults, workload, trace, events, history };
     const reports = provenance.map((each) =>
       provenanceReport(each, result, flags.verbose, terminal.out),
     );

@@ -8,11 +8,13 @@ import { availableParallelism } from 'node:os';
 import { jsonText } from '../../../base/json-document.ts';
 import { err, map, ok, type Result } from '../../../base/result.ts';
 import type { ExternalFunctions } from '../../../engine/exec/functions.ts';
+import { faultNames } from '../../../engine/sim/faults.ts';
 import { addressedProgram } from '../../../engine/verify/model/client-interface.ts';
 import type { Scope } from '../../../engine/verify/model/scope.ts';
 import { defaultVerifyOptions, type VerificationResult } from '../../../engine/verify/verify.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { type Checked, contractOf } from '../../../language/syntax/load.ts';
+import type { MoveSimulation } from '../../../service/simulate/moves.ts';
 import { missingFunctions } from '../../api/external-functions.ts';
 import { loadLawful, specificationOf, type Texts } from '../../api/load.ts';
 import { type PoolOutcome, verifyInWorkers } from '../../api/verify-pool.ts';
@@ -20,8 +22,10 @@ import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { errorDocument, type Failure, inputError, loadFailure, reportFailure } from '../failure.ts';
 import { checkWritable, noteGuarantee, noteShipped } from '../input/files.ts';
+import { checkMoves } from '../input/moves.ts';
 import { readAsRequested } from '../input/obtain-plan.ts';
 import { selectContract, withHosts } from '../input/read-program.ts';
+import type { Deployable } from '../input/target.ts';
 import { planningWords } from '../options/planning.ts';
 import { replicationWords } from '../options/replication.ts';
 import { readScope, type ScopeFlags, withSends } from '../options/scope.ts';
@@ -34,6 +38,7 @@ import {
   readSettings,
 } from '../options/values.ts';
 import { warnIfUncertified } from '../report/certificate.ts';
+import { failedMoves, withMoves } from '../report/moves-report.ts';
 import { type LogResult, verifyReport } from '../report/verify-report.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
 import { verifyProgressView } from '../terminal/verify-progress.ts';
@@ -41,6 +46,7 @@ import { verifyProgressView } from '../terminal/verify-progress.ts';
 export interface VerifyFlags extends ScopeFlags {
   readonly exhaustive: boolean;
   readonly contract?: string;
+  readonly fixed?: boolean;
   readonly send?: string;
   readonly states?: string;
   readonly seeds: string;
@@ -69,6 +75,9 @@ const workersMax = 64;
 
 /** One round of scheduled runs is added for this many simulated runs. */
 const seedsPerRound = defaultVerifyOptions.seeds / defaultVerifyOptions.comparedSeeds;
+
+/** Likewise for one run with the directory and the controller. */
+const seedsPerMoveRun = defaultVerifyOptions.seeds / 3;
 
 export async function verifyCommand(
   context: Context,
@@ -119,7 +128,16 @@ export async function verifyCommand(
     ).finally(view.end);
   };
   const { subject, outcome, logs } = await checkLogsFirst(read.value, check, flags.exhaustive);
+  const isClean = outcome.kind === 'finished' && outcome.result.counterexample === null;
+  const moveRuns = isClean && !flags.fixed ? Math.ceil(seeds / seedsPerMoveRun) : 0;
+  const moveSeeds = Array.from({ length: moveRuns }, (_, index) => seed + index);
+  const moveOptions = { faults: faultNames, functions, signal: interrupt.signal };
+  const checked = subject.deployable
+    ? await checkMoves(subject.deployable, file, moveSeeds, moveOptions)
+    : ok([]);
   interrupt.dispose();
+  if (checked.kind === 'err') return reportFailure(terminal, checked.error, flags.json);
+  const moves = checked.value;
   if (outcome.kind === 'died') {
     const message = `a verification process died (${outcome.how}) before there was a verdict`;
     terminal.err.write(`${message}\n`);
@@ -127,27 +145,45 @@ export async function verifyCommand(
     return EXIT.environment;
   }
   const result = outcome.kind === 'finished' ? outcome.result : outcome.resultSoFar(functions);
-  const { original, plan, contract } = subject;
-  const about = { ...(contract && { log: original.name }), ...(logs.length > 0 && { logs }) };
-  if (flags.json) terminal.out.write(jsonText({ ...result, ...about }));
-  else {
-    const settings = flags.set.map((each) => `--set ${each}`);
-    const selection = contract ? [`--contract ${original.name}`] : [];
-    const planning = planningWords(contract ? null : context.planning).map(({ flag }) => flag);
-    const requirements = [...replicationWords(context.replication), ...planning];
-    const view = {
-      input: [file, ...selection, ...settings, ...requirements].join(' '),
-      logs,
-      ...(contract && { contract }),
-      original: nameOf(original),
-      isReplicated: original.groups !== undefined,
-      isProgram: original === plan,
-      verbose: flags.verbose,
-    };
-    terminal.out.write(verifyReport(result, view, terminal.out));
-  }
+  printResult(context, { file, flags, subject, result, logs, moves });
   const failed = flags.out === undefined ? null : await writeDiagram(terminal, flags.out, result);
-  return failed ?? interrupt.status() ?? statusOf(result, flags.exhaustive);
+  const status = failedMoves(moves) ? EXIT.no : statusOf(result, flags.exhaustive);
+  return failed ?? interrupt.status() ?? status;
+}
+
+interface Findings {
+  readonly file: string;
+  readonly flags: VerifyFlags;
+  readonly subject: Subject;
+  readonly result: VerificationResult;
+  readonly logs: readonly LogResult[];
+  readonly moves: readonly MoveSimulation[];
+}
+
+function printResult(context: Context, findings: Findings): void {
+  const { file, flags, subject, result, logs, moves } = findings;
+  const { original, plan, contract } = subject;
+  const { out } = context.terminal;
+  if (flags.json) {
+    const about = { ...(contract && { log: original.name }), ...(logs.length > 0 && { logs }) };
+    out.write(jsonText(withMoves({ ...result, ...about }, moves)));
+    return;
+  }
+  const settings = flags.set.map((each) => `--set ${each}`);
+  const selection = contract ? [`--contract ${original.name}`] : [];
+  const planning = planningWords(contract ? null : context.planning).map(({ flag }) => flag);
+  const requirements = [...replicationWords(context.replication), ...planning];
+  const view = {
+    input: [file, ...selection, ...settings, ...requirements].join(' '),
+    logs,
+    moves,
+    ...(contract && { contract }),
+    original: nameOf(original),
+    isReplicated: original.groups !== undefined,
+    isProgram: original === plan,
+    verbose: flags.verbose,
+  };
+  out.write(verifyReport(result, view, out));
 }
 
 /** Returns the outcome of the first log that fails, or else of the subject, and the logs before. */
@@ -195,6 +231,8 @@ interface Subject {
   readonly contract?: Checked;
   /** The logs that the file declares. */
   readonly logs?: readonly Subject[];
+  /** Present for a plan. */
+  readonly deployable?: Deployable;
 }
 
 function nameOf({ name, groups }: Program): string {
@@ -229,7 +267,8 @@ async function readSubject(
     warnIfUncertified(terminal, document);
     if (contract !== undefined) return contractSubject(texts, contract);
     const logs = logsOf(texts.original);
-    return ok({ name, original: specificationOf(read.value.plan), plan: program, logs });
+    const original = specificationOf(read.value.plan);
+    return ok({ name, original, plan: program, logs, deployable: read.value.plan });
   }
   if (read.value.isShipped) noteShipped(terminal, file);
   noteGuarantee(terminal, read.value.guarantee);

@@ -3,9 +3,6 @@
 import { defined } from '../../../base/assert.ts';
 import { memoized } from '../../../base/memoized.ts';
 import { err, map, ok, type Result } from '../../../base/result.ts';
-import type { Program } from '../../../language/ir/program.ts';
-import { isReplicated } from '../../../language/ir/schema.ts';
-import { machinesOf } from '../../../language/ir/size.ts';
 import { withReplication } from '../../../language/syntax/services.ts';
 import { importsBeside } from '../../api/import-files.ts';
 import { linkProgram } from '../../api/templates.ts';
@@ -58,21 +55,6 @@ async function withOptions(
   const { consistency, set } = options.value;
   if (isClass || consistency === null) return ok(whole);
   return (await import('./consistency.ts')).withConsistency(whole, consistency, set);
-}
-
-/**
- * Only the groups of a log can partition sessions. Returns the text with `--tolerate 0` if the
- * program is one process with sessions and no log, and otherwise null.
- */
-export function withSingleReplicas(
-  { source }: ProgramText,
-  { written }: Program,
-): ProgramText | null {
-  if (written === undefined || machinesOf(written) > 1 || isReplicated(written)) return null;
-  const guarantee =
-    'linearizable. One process misses a requirement, so this is a plan for `--tolerate 0`.';
-  const linked = link({ source: withReplication(source, { tolerate: 0 }), guarantee }, '.');
-  return linked.kind === 'ok' ? linked.value : null;
 }
 
 function link(text: ProgramText, path: string): Result<ProgramText, Failure> {

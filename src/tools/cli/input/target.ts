@@ -1,15 +1,14 @@
 /** Finds out what a plan or a program means to a managed deployment. */
 
 import { err, ok, type Result } from '../../../base/result.ts';
-import { printProgram } from '../../../language/ir/print/program.ts';
-import { isReplicated } from '../../../language/ir/schema.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
 import { codecMessages } from '../../../language/plan/messages.ts';
 import { bucketsOf, onlyRoleOf } from '../../../language/replication/movable.ts';
-import type { Checked } from '../../../language/syntax/load.ts';
+import { type Checked, expandWithoutKeys } from '../../../language/syntax/load.ts';
 import type { Target } from '../../../service/manage/release.ts';
 import type { Texts } from '../../api/load.ts';
-import { targetOfPlan, targetOfProgram, targetWithoutKeys } from '../../api/target.ts';
+import { targetOfPlan, targetOfProgram } from '../../api/target.ts';
+import { withMoveTemplates } from '../../api/templates.ts';
 import { type Failure, inputError } from '../failure.ts';
 
 /** A loaded program, or a plan with its document. */
@@ -26,8 +25,7 @@ export async function targetOf(
   { texts, document }: Deployable,
   file: string,
 ): Promise<Result<Target | string, Failure>> {
-  if (document === undefined || standsForProgram(texts))
-    return ok(await withBuckets(texts.original));
+  if (document === undefined) return ok(await withBuckets(texts.original));
   const target = targetOfPlan(texts, document);
   if (typeof target === 'string' || target.directory.text === document.directory) return ok(target);
   const [found, expected] = ['another text', 'the one that this compiler ships'];
@@ -35,16 +33,12 @@ export async function targetOf(
   return err(inputError(codecMessages.report('PL0107', undefined, facts)));
 }
 
-/** The optimizer adds buckets only beside a log. Without one, an unchanged plan stands for its program. */
-function standsForProgram({ original, running }: Texts): boolean {
-  if (isReplicated(original.written)) return false;
-  return printProgram(running.program) === printProgram(original.program);
-}
-
-async function withBuckets(original: Checked): Promise<Target | string> {
-  const buckets = bucketsOf(original.written, {});
+async function withBuckets(program: Checked): Promise<Target | string> {
+  const buckets = bucketsOf(program.written, {});
   if (buckets.kind === 'err') return buckets.error;
-  if (onlyRoleOf(original.written) === null) return targetWithoutKeys(original);
+  const original = withMoveTemplates(program);
+  if (onlyRoleOf(original.written) === null)
+    return targetOfProgram(original, expandWithoutKeys(original));
   // Only this search needs the solver.
   const { searchBuckets } = await import('./buckets.ts');
   return targetOfProgram(original, await searchBuckets(original));

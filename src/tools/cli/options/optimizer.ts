@@ -52,6 +52,7 @@ export interface JobFlags {
   readonly limitMs?: string;
   readonly allowUncertified?: boolean;
   readonly routeClients?: boolean;
+  readonly fixed?: boolean;
   readonly partition?: boolean;
 }
 
@@ -112,6 +113,7 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
     limitMs,
     allowUncertified: flags.allowUncertified ?? false,
     routeClients: flags.routeClients ?? false,
+    fixed: flags.fixed ?? false,
     functions,
     model: model.value,
   });

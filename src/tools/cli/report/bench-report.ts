@@ -24,6 +24,8 @@ const tones = {
 /** The role table shows this many of each side's busiest roles. */
 const rolesMax = 6;
 
+const managed = 'the plan ran with its directory and controller, as under `run --folder`';
+
 /** `plot` is the path of the saved plot. */
 export function benchReport(
   document: BenchDocument,
@@ -49,7 +51,7 @@ export function benchReport(
     ...field('History', histories, columns),
     ...field(verdict === 'inconclusive' ? 'Why' : 'Noise', measured.obstacles, columns),
     ...field('Note', measured.notes, columns),
-    ...field('Method', [method], columns),
+    ...field('Method', [method, ...(document.isManaged ? [managed] : [])], columns),
     ...field('Plot', [plot], columns),
   ];
 }

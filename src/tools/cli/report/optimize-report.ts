@@ -9,6 +9,7 @@ import { counted, grouped } from '../../../base/counted.ts';
 import { sha256 } from '../../../base/digest.ts';
 import { dollars, milliseconds, percent, rate, ratio } from '../../../base/figures.ts';
 import { nameList } from '../../../base/quoted.ts';
+import { noLog } from '../../../language/ir/design.ts';
 import { type RoleChange, roleChanges } from '../../../language/plan/changes.ts';
 import { commandKey } from '../../../language/plan/describe.ts';
 import type {
@@ -271,7 +272,8 @@ function groupTexts({ plan, logs = [] }: PlanDocument): readonly string[] {
   return (plan.groups ?? []).map(
     ({ role, log, tolerates, count, partitionKey, batched, reads }) => {
       const byKey = partitionKey.length > 0 ? ` by ${partitionKey.join(', ')}` : '';
-      const groups = `${counted(count, 'group')}${byKey} on ${batched ? 'batched ' : ''}${log}`;
+      const order = log === noLog ? 'without a log' : `on ${batched ? 'batched ' : ''}${log}`;
+      const groups = `${counted(count, 'group')}${byKey} ${order}`;
       const shared = reads === undefined ? '' : `; one replica executes each ${reads.join(' or ')}`;
       const isConditional = logCondition(logs.filter(({ name }) => name === log)) !== null;
       const condition = isConditional && tolerates > 0 ? ' if its log is correct' : '';

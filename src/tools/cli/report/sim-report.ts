@@ -7,6 +7,7 @@ import { printBodyFact, type Violation } from '../../../engine/sim/invariant-mon
 import { eventuallyHint } from '../../../engine/verify/counterexample.ts';
 import type { HistoryCheck } from '../../../engine/verify/history/role-history.ts';
 import type { Program } from '../../../language/ir/program.ts';
+import type { MoveSimulation } from '../../../service/simulate/moves.ts';
 import type { Simulation } from '../../api/simulate.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import {
@@ -21,10 +22,12 @@ import {
   verdictLines,
   violatedDependencyText,
 } from './common.ts';
+import { failedMoves, movesConclusion, movesTexts } from './moves-report.ts';
 
 export interface SimulationView {
   readonly file: string;
   readonly result: Simulation;
+  readonly moves?: readonly MoveSimulation[];
   readonly places?: ClausePlaces;
   /** The invariants that the plan lacks. */
   readonly dropped?: readonly string[];
@@ -40,9 +43,11 @@ export interface SimulationView {
 
 export function simulationReport(view: SimulationView, output: Stream): string {
   const stream = reportStream(output);
-  const { result, faults, trace, history, events } = view;
+  const { result, moves = [], faults, trace, history, events } = view;
   const { figures, invariants, verdict, linearizable, fault } = result;
-  const lines = [...verdictLines(verdict, ...conclusion(view), stream)];
+  const failed = failedMoves(moves);
+  const [tag, tone, sentence] = failed ? movesConclusion(failed) : [verdict, ...conclusion(view)];
+  const lines = [...verdictLines(tag, tone, sentence, stream)];
   const add = (label: string, ...texts: readonly string[]): void => {
     lines.push(...field(label, texts, stream.columns));
   };
@@ -78,6 +83,7 @@ export function simulationReport(view: SimulationView, output: Stream): string {
   add('Violated by', ...result.violations.map(violationText));
   add('Hint', ...result.metLate.slice(0, 1).map(eventuallyHint));
   if (linearizable !== null) add('History', historyText(linearizable));
+  add('Moves', ...movesTexts(moves));
   const dependencies = result.brokenDependencies.map(describeBrokenDependency);
   add('Declared', ...dependencies.map(violatedDependencyText));
   if (fault !== null) add('Error', fault.message);

@@ -12,6 +12,7 @@ import type { Counterexample } from '../../../engine/verify/counterexample.ts';
 import { defaultScope } from '../../../engine/verify/model/scope.ts';
 import type { VerificationResult } from '../../../engine/verify/verify.ts';
 import type { Checked } from '../../../language/syntax/load.ts';
+import type { MoveSimulation } from '../../../service/simulate/moves.ts';
 import { labelled, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import {
@@ -28,6 +29,7 @@ import {
   verdictLines,
   violatedDependencyText,
 } from './common.ts';
+import { failedMoves, movesConclusion, movesTexts } from './moves-report.ts';
 
 export interface VerifyView {
   /** The plan or program as it was named on the command line, with its `--set` flags. */
@@ -43,6 +45,7 @@ export interface VerifyView {
   readonly contract?: Checked;
   /** The logs that were checked before the program, without a violation. */
   readonly logs?: readonly LogResult[];
+  readonly moves?: readonly MoveSimulation[];
 }
 
 export type LogResult = VerificationResult & { readonly log: string };
@@ -54,8 +57,10 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
   const { columns } = stream;
   const { exhaustive, random, invariants, counterexample, verdict, notCovered } = result;
   const { eventually = [], notInPlan = [] } = result;
-  const { verbose } = view;
-  const summary = [...verdictLines(...conclusion(result, view), stream)];
+  const { verbose, moves = [] } = view;
+  const failed = failedMoves(moves);
+  const headline = failed ? movesConclusion(failed) : conclusion(result, view);
+  const summary = [...verdictLines(...headline, stream)];
   const add = (label: string, ...texts: readonly string[]): void => {
     summary.push(...field(label, texts, columns));
   };
@@ -73,6 +78,8 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
     add('Simulation', ...simulationTexts(random, counterexample === null));
     add('Schedules', ...scheduleTexts(random, view));
   }
+  add('Moves', ...movesTexts(moves));
+  if (failed) add('Replay', `optimize sim ${view.input} --faults all --seed ${failed.seed}`);
   if (notCovered.length > 0 && counterexample === null) {
     add('Not covered', `no command was sent on ${nameList(notCovered, namesMax(notCovered))}`);
   }

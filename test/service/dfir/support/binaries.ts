@@ -19,6 +19,7 @@ export async function binaryOf(program: Program): Promise<string> {
 
 /**
  * With `both`, the engines alternate among the members of a role and among the nodes of a member.
+ * The first node starts on Node.js, so that the supervisor generates that code too.
  * Each restarted process gets the other engine, and thus resumes a folder that it did not write.
  */
 export type Engines = 'node' | 'dfir' | 'both';
@@ -33,7 +34,7 @@ export async function runningOn(
   if (engines === 'dfir') return { binaryOf: () => binary };
   const { domains } = wireTopology(program, {});
   const onDfir = new Set(
-    domains.flatMap(({ nodes, member }) => nodes.filter((_, at) => (at + member) % 2 === 0)),
+    domains.flatMap(({ nodes, member }) => nodes.filter((_, at) => (at + member) % 2 === 1)),
   );
   return {
     binaryOf: (_, { index }) => {

@@ -69,6 +69,12 @@ export function compiled(
   return target;
 }
 
+/** Compiles a program as `run` does without a plan. It gets no log. */
+export function unreplicated(text: string): Promise<Target> {
+  const checked = checkedOf({ name: 'test.ir', text }, { readImport });
+  return managed({ texts: { running: checked, original: checked } });
+}
+
 export async function compiledClass(text: string): Promise<Target> {
   const file = join(mkdtempSync(join(tmpdir(), 'class-')), 'service.ts');
   writeFileSync(file, text);

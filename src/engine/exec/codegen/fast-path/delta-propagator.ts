@@ -9,6 +9,7 @@
 import { defined } from '../../../../base/assert.ts';
 import { readsSlot } from '../../goal.ts';
 import { hasExpiry } from '../../layout.ts';
+import { type IsTotal, isResidue } from '../../total.ts';
 import { emitFlushCall, emitGroupUpdate } from '../aggregate/emit-groups.ts';
 import { groupKind, isIncrementalAggregate } from '../aggregate/group-kind.ts';
 import { carriedGoal, ownGoal, ownRecord } from '../carry-clause.ts';
@@ -104,6 +105,8 @@ export class DeltaPropagator {
       ...(stable === undefined ? [] : this.#readers(stable)),
     ];
     const withView: PendingInsertions = (each) => pending?.(each === stable ? slot : each);
+    const cannotFail: IsTotal = (each) =>
+      plan.isTotal(each) || isResidue(each, plan.program, plan.isTotal);
     return readers.flatMap((reader) => {
       if (reader.strategy === 'recompute') return [emitCanFire(this.#context, reader, withView)];
       const isRecursive = plan.strata.some(
@@ -113,7 +116,7 @@ export class DeltaPropagator {
       const isSum = reader.head.parts.some(
         (part) => part.kind === 'aggregate' && part.aggregate === 'sum',
       );
-      return isRecursive || isSum || isPartial(reader, plan.isTotal) ? ['true'] : [];
+      return isRecursive || isSum || isPartial(reader, cannotFail) ? ['true'] : [];
     });
   }
 

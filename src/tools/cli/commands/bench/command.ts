@@ -3,10 +3,13 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { jsonText } from '../../../../base/json-document.ts';
+import { ok } from '../../../../base/result.ts';
+import type { Target } from '../../../../service/manage/release.ts';
 import { type BenchDocument, benchDocument } from '../../../../service/measure/bench-document.ts';
 import { type CapacitySettings, measureCapacity } from '../../../../service/measure/capacity.ts';
 import { compare } from '../../../../service/measure/comparison.ts';
 import { isWrong } from '../../../../service/measure/load-protocol.ts';
+import type { Launcher } from '../../../../service/measure/system-under-test.ts';
 import { MeasurementFailure } from '../../../../service/measure/window.ts';
 import { makeFolder } from '../../../../service/runtime/make-folder.ts';
 import type { LoadedPlan } from '../../../api/load.ts';
@@ -17,6 +20,7 @@ import { obtainBinaries } from '../../input/dfir-engine.ts';
 import { writeAtomically } from '../../input/files.ts';
 import { noPlan, obtainPlan } from '../../input/obtain-plan.ts';
 import { benchFolder, timestamp } from '../../input/saved-runs.ts';
+import { targetOf } from '../../input/target.ts';
 import { benchPlot } from '../../report/bench-plot.ts';
 import { benchReport } from '../../report/bench-report.ts';
 import { warnIfUncertified } from '../../report/certificate.ts';
@@ -24,6 +28,7 @@ import { reportStream, textOf } from '../../report/common.ts';
 import { describeSystemError } from '../../system-error.ts';
 import { watchInterrupts } from '../../terminal/interrupt.ts';
 import { Countdown, localHost } from '../../terminal/measurement-host.ts';
+import { ManagedRun } from '../run/managed.ts';
 import { benchDeployed } from './deployed.ts';
 import { type BenchFlags, readBenchFlags } from './options.ts';
 
@@ -68,6 +73,9 @@ export async function benchCommand(
   const programs = [plan.original, plan.program];
   const binaryOf = await obtainBinaries(context, engine, programs, deployment.functionsFile);
   if (binaryOf.kind === 'err') return reportFailure(terminal, binaryOf.error, flags.json);
+  const isFixed = flags.fixed === true || engine === 'dfir';
+  const target = isFixed ? ok('') : await targetOf(plan, file);
+  if (target.kind === 'err') return reportFailure(terminal, target.error, flags.json);
   const folder = flags.folder ?? freshFolder(plan.original.name);
   try {
     makeFolder(folder);
@@ -79,6 +87,7 @@ export async function benchCommand(
     ...options.value,
     budgetMs: isDefault ? defaultBudgetMs - spentMs : Number.POSITIVE_INFINITY,
     deployment: { ...deployment, folder, binaryOf: binaryOf.value },
+    launchers: launchersOf(target.value),
   };
   const interrupt = watchInterrupts(terminal, null, 'stopping all processes');
   try {
@@ -91,6 +100,14 @@ export async function benchCommand(
   } finally {
     interrupt.dispose();
   }
+}
+
+/** The plan starts as it does under `run --folder`. The original is always fixed. */
+function launchersOf(first: Target | string): ReadonlyMap<string, Launcher> {
+  if (typeof first === 'string') return new Map();
+  const launch: Launcher = (program, deployment) =>
+    new ManagedRun(program, { ...deployment, first, autoscaling: null });
+  return new Map([['plan', launch]]);
 }
 
 /** Returns null if the signal aborted the run before its first round was complete. */
@@ -110,7 +127,7 @@ async function measure(
   // A deployment resumes from the data in its folder, which would contradict the new history.
   const removeData = (): void => {
     for (const name of programs.keys()) {
-      for (const part of ['data', 'deployment.json']) {
+      for (const part of ['data', 'deployment.json', 'groups', 'peers.json', 'started']) {
         rmSync(join(deployment.folder, name, part), { recursive: true, force: true });
       }
     }
@@ -122,6 +139,7 @@ async function measure(
     return benchDocument(plan.document, run, comparison, {
       ...deployment,
       engine,
+      isManaged: settings.launchers?.has('plan') === true,
       cores: host.cores,
     });
   } finally {

@@ -2,6 +2,7 @@
 
 import { counted } from '../../../../base/counted.ts';
 import { bucketCount } from '../../../../language/ir/buckets.ts';
+import { noLog } from '../../../../language/ir/design.ts';
 import { type Catalog, type Group, groupName } from '../../../../service/client/catalog.ts';
 import {
   type Admin,
@@ -12,7 +13,6 @@ import {
 import { type Change, planChange, submitChange } from '../../../../service/manage/change.ts';
 import { moveText } from '../../../../service/manage/controller.ts';
 import {
-  noLog,
   ownerOfHosts,
   Refusal,
   type Target,
@@ -68,11 +68,7 @@ export function applyCommand(
       throw new Refusal(`${file} cannot be applied, because ${planned}`);
     const target = withGroups(planned, groups ?? planned.groups);
     if (target.groups > 1 && target.release.keys === null) {
-      const advice =
-        target.release.log === noLog
-          ? 'that needs a log, so add --tolerate F, where F may be 0'
-          : '`optimize trace --declined` says why';
-      throw new Refusal(`${file} cannot be partitioned; ${advice}`);
+      throw new Refusal(`${file} cannot be partitioned; \`optimize trace --declined\` says why`);
     }
     const [name, mappingFrom] = flags.mapping?.split(versionSeparator) ?? [];
     const mapping = readMapping(name, target.release);
@@ -93,7 +89,8 @@ export function applyCommand(
 }
 
 function summaryOf({ release, groups }: Target): string {
-  return `${release.source.name} runs in ${counted(groups, 'group')} on ${release.log}`;
+  const order = release.log === noLog ? 'without a log' : `on ${release.log}`;
+  return `${release.source.name} runs in ${counted(groups, 'group')} ${order}`;
 }
 
 function printChange(out: Stream, { before, after, found, target, notes }: Change): void {

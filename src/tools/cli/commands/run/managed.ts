@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { memberCount } from '../../../../engine/exec/topology.ts';
+import { noLog } from '../../../../language/ir/design.ts';
 import type { Program } from '../../../../language/ir/program.ts';
 import { clientRoles } from '../../../../language/ir/schema.ts';
 import { groupName, NOBODY } from '../../../../service/client/catalog.ts';
@@ -14,7 +15,6 @@ import { planChange, submitChange } from '../../../../service/manage/change.ts';
 import { Controller } from '../../../../service/manage/controller.ts';
 import { LocalPlatform } from '../../../../service/manage/local-platform.ts';
 import {
-  noLog,
   Refusal,
   type Release,
   type Target,
@@ -33,6 +33,7 @@ import {
   type Running,
   type Supervisor,
 } from '../../../../service/runtime/supervisor/supervisor.ts';
+import type { ThrottleSetting } from '../../../../service/runtime/throttle.ts';
 import type { Credentials } from '../../../../service/wire/identity.ts';
 import { attempt } from '../../../api/import-files.ts';
 import { exists } from '../../input/files.ts';
@@ -103,7 +104,17 @@ export class ManagedRun implements Running {
   }
 
   killAll(): void {
+    this.#isStopping = true;
+    this.#admin?.close();
     for (const [, supervisor] of this.#groups()) supervisor.killAll();
+  }
+
+  requestStatus(): void {
+    for (const [, supervisor] of this.#groups()) supervisor.requestStatus();
+  }
+
+  throttle(setting: ThrottleSetting): void {
+    for (const [, supervisor] of this.#groups()) supervisor.throttle(setting);
   }
 
   /** Each series has the labels `group` and `node`. */
