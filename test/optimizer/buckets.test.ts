@@ -38,6 +38,14 @@ test('a durable role without a log gets groups, and its index stays on the fast 
   expect(directory).toContain('role directory');
 });
 
+test('a durable role without keys keeps its replies on the fast path', soak, async () => {
+  const { plan, original } = await planOf(
+    counters.replace('  counted(k, 1)', '  init total(0, 5)\n$&'),
+  );
+  expect(plan.groups).toBeUndefined();
+  expect(plan.predicted.throughput).toBeGreaterThan(0.8 * original.predicted.throughput);
+});
+
 test('a volatile role gets no groups, because they would not crash together', soak, async () => {
   const { plan, design, declined } = await planOf(counters.replace('durable ', ''));
   expect(plan.groups).toBeUndefined();

@@ -3,6 +3,7 @@
  * `std/transfer.ir`, `std/moved-sessions.ir` and `std/inspection.ir`.
  */
 
+import { groupBy } from '../../base/collections.ts';
 import {
   type BucketRange,
   bucketOfKey,
@@ -214,7 +215,10 @@ export class Buckets {
   /** The gate stops the messages that need an event. The others could react to a dropped or initial state. */
   #sendOnlyAsOwner(own: readonly Clause[]): void {
     const expansion = this.#expansion;
-    const events = eventRelations(expansion.program, expansion.role(this.#role));
+    const role = expansion.role(this.#role);
+    const events = new Set(eventRelations(expansion.program, role));
+    // A reply that waits for the disk follows its event by one tick. A guard would cost it the fast path.
+    if (this.#options.isByMember) for (const name of echoesOf(role, events)) events.add(name);
     const isOwner = holds(this.#handover('isOwner'), []);
     const guarded = (clause: Clause): Clause =>
       own.includes(clause) && clause.kind === 'send' && !isEventClause(clause, events)
@@ -351,6 +355,15 @@ export class Buckets {
       clauses: clauses.map((each) => (carries(each) ? guarded(each) : each)),
     }));
   }
+}
+
+/** Returns the relations that hold only in the tick after an event. */
+function echoesOf({ clauses, initial }: Role, events: ReadonlySet<string>): readonly string[] {
+  const isEcho = (clause: Clause) => clause.kind === 'next' && isEventClause(clause, events);
+  const byHead = groupBy(clauses, ({ head }) => head.relation);
+  return [...byHead]
+    .filter(([name, some]) => some.every(isEcho) && initial.every((each) => each.relation !== name))
+    .map(([name]) => name);
 }
 
 function integers(...names: readonly string[]): readonly Column[] {

@@ -93,9 +93,13 @@ function addedObstacle(checked: Checked | Designed, role: Role): Omit<Cause, 'ru
     return { span, reason: reason + remedy };
   }
   if (request !== undefined) {
+    const why =
+      hasOthers || !hasBuckets
+        ? 'they need buckets, and no other role'
+        : '`trace --declined` says why it has none';
     return {
       span: defined(spans.channel(request.name), 'source channels have a span'),
-      reason: `\`${request.name}\` is \`once\`, and only groups of one durable role partition sessions`,
+      reason: `\`${request.name}\` is \`once\`, so only groups can partition the role; ${why}`,
     };
   }
   const reason = `\`apply\` moves the state of \`${name}\` as a whole; --fixed lets rules divide it`;

@@ -227,9 +227,11 @@ function rankByThroughput({
 }: Problem): readonly PlanForest[] {
   const best = fastestWithin(periodSweep, machinesMax);
   if (best === null) return [];
-  // The original is deployed with its buckets, so their cost alone is no reason for more machines.
-  const root = at(tables, 0);
-  const original = Math.max(baseline, root.sharedOn ? 0 : originalForest(root).period);
+  // Winning back what the buckets cost is no reason for a plan that serves less on each machine.
+  const root = originalForest(at(tables, 0));
+  const rootServesMore =
+    !root.table.sharedOn && root.period * root.machines < best.period * best.machines;
+  const original = rootServesMore ? Math.max(baseline, root.period) : baseline;
   const margin = 1 + toleranceOf(request.model, request.machinesMax);
   const smallestNear = ({ period }: PlanForest): PlanForest => {
     // A plan with shared hosts is smaller than the original, but that is no reason to accept a slower one.

@@ -33,13 +33,15 @@ export interface MoveOptions {
 export interface MoveSimulation {
   /**
    * `violated`: the history is not linearizable. `failed`: a node or the controller has given up.
-   * `stalls`: the change, or a command to a program with one role, never ended. `unfinished`: a signal
-   * ended the run.
+   * `stalls`: the change, or a command to a program with one role, never ended. `unanswered`: another
+   * command is pending, which is no violation. `unfinished`: a signal ended the run.
    */
-  readonly verdict: 'ok' | 'violated' | 'failed' | 'stalls' | 'unfinished';
+  readonly verdict: 'ok' | 'violated' | 'failed' | 'stalls' | 'unanswered' | 'unfinished';
   /** Why the verdict is `violated`, `failed` or `stalls`, and otherwise null. */
   readonly problem: string | null;
   readonly seed: number;
+  /** The kinds of fault that the run could inject. */
+  readonly faultNames: readonly FaultName[];
   /** The moves that were completed. */
   readonly moves: number;
   readonly faults: number;
@@ -102,12 +104,14 @@ export async function simulateMoves(
   const linearizable = checkSimulatedHistory(program, { history, figures }, functions);
   if (linearizable?.kind === 'violated') {
     outcome = { verdict: 'violated', problem: linearizable.problem };
-  } else if (outcome.verdict === 'ok' && answered < issued && mustAnswer(program)) {
-    outcome = { verdict: 'stalls', problem: 'a command was retried for long, but never answered' };
+  } else if (outcome.verdict === 'ok' && answered < issued) {
+    outcome = mustAnswer(program)
+      ? { verdict: 'stalls', problem: 'a command was retried for long, but never answered' }
+      : { verdict: 'unanswered', problem: null };
   }
   const moves = reports.filter((text) => text.startsWith('moved ')).length;
   const counts = { moves, faults: faults.count, issued, answered, simulatedMs: network.now };
-  return { ...outcome, seed, ...counts, linearizable };
+  return { ...outcome, seed, faultNames: options.faults, ...counts, linearizable };
 }
 
 /** A move may lose messages between roles, and a protocol may block after a loss. */

@@ -100,6 +100,9 @@ test('a role with sessions is explained by its own text, not by the expansion', 
   const text = readFileSync(join(root, 'test/cases/services/accounts.ir'), 'utf8');
   const { blocked } = await planOf(text, { routeClients: true });
   expect(blocked.map(({ span, reason }) => [text.slice(span.start, span.end), reason])).toEqual([
-    ['deposit', '`deposit` is `once`, and only groups of one durable role partition sessions'],
+    [
+      'deposit',
+      expect.stringContaining('`deposit` is `once`, so only groups can partition the role'),
+    ],
   ]);
 });

@@ -66,6 +66,35 @@ test('clients reach a role that replies from another process', soak, async () =>
   expect(await simulateMoves(program, target, settings)).toMatchObject({ verdict: 'ok', moves: 2 });
 });
 
+test('a request that a move loses between two roles is reported', soak, async () => {
+  const text = `role client external
+role front sequential {
+  durable relation asked(c: client, id: int)
+  asked(c, id) :+ ask(c, id)
+  asked(c, id) :+ asked(c, id), !known(c, id)
+  note@b(c, id) :~ ask(c, id), back(b)
+  told@c(id) :~ known(c, id)
+}
+role back sequential {
+  durable relation seen(c: client, id: int)
+  seen(c, id) :+ note(c, id)
+  persist seen
+  known@f(c, id) :~ note(c, id), front(f)
+}
+channel ask(c: client, id: int): client -> front once
+channel note(c: client, id: int): front -> back
+channel known(c: client, id: int): back -> front
+channel told(id: int): front -> client
+workload {
+  issue ask(me, id) to front until told(id)
+  clients 8
+}`;
+  freshFolder();
+  writeFileSync('plan.json', JSON.stringify((await deployed({ text })).document));
+  const { status, out } = await run('sim', 'plan.json');
+  expect([status, out]).toEqual([0, expect.stringMatching(/^\[unanswered\].*`apply`/)]);
+});
+
 test.for([1, 2, 3])('groups on shared hosts survive all faults (seed %i)', soak, async (seed) => {
   const text = `${counters}\nreplicate all tolerating 1`;
   const { program, target } = await deployed({ text, options: { machinesMax: 3 } });
@@ -76,7 +105,8 @@ test.for([1, 2, 3])('groups on shared hosts survive all faults (seed %i)', soak,
 
 test('`sim` and `verify` report the moves of a plan, unless it is --fixed', soak, async () => {
   freshFolder();
-  const { document } = await deployed(withoutLog);
+  // A restart would excuse the loss of this state.
+  const { document } = await deployed({ text: counters.replace('durable ', '') });
   writeFileSync('plan.json', JSON.stringify(document));
   const simulated = await run('sim', 'plan.json');
   expectOneScreen(simulated.out, /^\[ok\]/);

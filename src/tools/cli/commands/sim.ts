@@ -140,9 +140,10 @@ export async function simCommand(
   });
   // These flags ask about the first run.
   const isFocused = isAsked || (flags.contract ?? flags.replay) !== undefined;
-  const seeds = flags.fixed || isFocused || statuses[result.verdict] !== EXIT.yes ? [] : [seed];
+  const skipsMoves = flags.fixed || isFocused || statuses[result.verdict] !== EXIT.yes;
+  const schedules = skipsMoves ? [] : [{ seed, faults }];
   const { signal } = interrupt;
-  const checked = await checkMoves(read.value, file, seeds, { faults, functions, signal });
+  const checked = await checkMoves(read.value, file, schedules, { functions, signal });
   interrupt.dispose();
   if (checked.kind === 'err') return reportFailure(terminal, checked.error, flags.json);
   const moves = checked.value;

@@ -130,10 +130,9 @@ export async function verifyCommand(
   const { subject, outcome, logs } = await checkLogsFirst(read.value, check, flags.exhaustive);
   const isClean = outcome.kind === 'finished' && outcome.result.counterexample === null;
   const moveRuns = isClean && !flags.fixed ? Math.ceil(seeds / seedsPerMoveRun) : 0;
-  const moveSeeds = Array.from({ length: moveRuns }, (_, index) => seed + index);
-  const moveOptions = { faults: faultNames, functions, signal: interrupt.signal };
+  const schedules = Array.from({ length: moveRuns }, (_, index) => moveSchedule(seed, index));
   const checked = subject.deployable
-    ? await checkMoves(subject.deployable, file, moveSeeds, moveOptions)
+    ? await checkMoves(subject.deployable, file, schedules, { functions, signal: interrupt.signal })
     : ok([]);
   interrupt.dispose();
   if (checked.kind === 'err') return reportFailure(terminal, checked.error, flags.json);
@@ -149,6 +148,12 @@ export async function verifyCommand(
   const failed = flags.out === undefined ? null : await writeDiagram(terminal, flags.out, result);
   const status = failedMoves(moves) ? EXIT.no : statusOf(result, flags.exhaustive);
   return failed ?? interrupt.status() ?? status;
+}
+
+/** Every other run has no restart, because a restart would explain any loss of volatile state. */
+function moveSchedule(seed: number, index: number) {
+  const faults = faultNames.filter((name) => index % 2 === 1 || !name.endsWith('restart'));
+  return { seed: seed + index, faults };
 }
 
 interface Findings {

@@ -10,23 +10,41 @@ export function failedMoves(runs: readonly MoveSimulation[]): MoveSimulation | u
   return runs.find(({ problem }) => problem !== null);
 }
 
-/** Adds the runs to a JSON document. One that has found a defect decides its verdict. */
+/** Returns the run that decides the verdict: a failed one, or else any that would make `ok` untrue. */
+export function decisiveMoves(
+  runs: readonly MoveSimulation[],
+  verdict: string,
+): MoveSimulation | undefined {
+  return failedMoves(runs) ?? runs.find((run) => verdict === 'ok' && run.verdict !== 'ok');
+}
+
+/** Adds the runs to a JSON document. */
 export function withMoves<T extends { readonly verdict: string }>(
   document: T,
   moves: readonly MoveSimulation[],
 ): T {
   if (moves.length === 0) return document;
-  return { ...document, verdict: failedMoves(moves)?.verdict ?? document.verdict, moves };
+  return {
+    ...document,
+    verdict: decisiveMoves(moves, document.verdict)?.verdict ?? document.verdict,
+    moves,
+  };
 }
+
+const outcomes: Readonly<Record<MoveSimulation['verdict'], readonly [Tone, string]>> = {
+  ok: ['good', 'answered every command'],
+  violated: ['bad', 'produced a history that is not linearizable'],
+  failed: ['bad', 'failed'],
+  stalls: ['bad', 'stopped making progress'],
+  unanswered: ['undecided', 'lost messages, and left commands unanswered,'],
+  unfinished: ['undecided', 'was interrupted'],
+};
 
 export function movesConclusion({
   verdict,
 }: MoveSimulation): [tag: string, tone: Tone, sentence: string] {
-  const what = {
-    violated: 'produced a history that is not linearizable',
-    stalls: 'stopped making progress',
-  }[verdict as string];
-  return [verdict, 'bad', `The plan ${what ?? 'failed'} while \`apply\` replaced its groups.`];
+  const [tone, what] = outcomes[verdict];
+  return [verdict, tone, `The plan ${what} while \`apply\` replaced its groups.`];
 }
 
 export function movesTexts(runs: readonly MoveSimulation[]): readonly string[] {
@@ -45,7 +63,9 @@ export function movesTexts(runs: readonly MoveSimulation[]): readonly string[] {
 function historyText(runs: readonly MoveSimulation[]): string {
   const checks = runs.map(({ linearizable }) => linearizable);
   if (checks.some((check) => check?.kind === 'violated')) return 'not linearizable';
-  const open = checks.find((check) => check?.kind !== 'linearizable');
-  if (open === undefined) return 'linearizable';
-  return `the answers are not checked: ${open?.problem ?? 'the program has no `history`'}`;
+  const open = checks.filter((check) => check?.kind !== 'linearizable');
+  if (open.length === 0) return 'linearizable';
+  const why = open[0]?.problem ?? 'the program has no `history`';
+  if (open.length === runs.length) return `the answers are not checked: ${why}`;
+  return `linearizable, but ${open.length} not checked: ${why}`;
 }

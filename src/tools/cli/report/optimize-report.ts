@@ -95,6 +95,7 @@ export function optimizeReport(
     ...limit(unsafeLines(document, stream), 4),
     ...requirementLines(document, columns),
     ...limit(field('Groups', groupTexts(document), columns), 4),
+    ...field('Buckets', bucketTexts(document), columns),
     ...limit(field('Placement', placementTexts(document), columns), 4),
     ...limit(field('Replicas', document.replication ?? [], columns), 4),
     ...field('Measured', measuredTexts(document), columns),
@@ -266,6 +267,14 @@ function rewritesText({ trace, declined }: PlanDocument, verbose: boolean): stri
   const details = verbose && declined.length > 0 ? `: ${verdicts}` : '';
   const hint = declined.length === 0 ? '' : ' (`trace --declined` says why)';
   return `${trace.length} applied, ${declined.length} rejected${details}${hint}`;
+}
+
+/** Explains a plan without a log that is slower than its original although nothing else has changed. */
+function bucketTexts(document: PlanDocument): readonly string[] {
+  const { plan, original, logs = [], directory } = document;
+  const loss = Math.round(100 * (1 - plan.predicted.throughput / original.predicted.throughput));
+  if (directory === undefined || logs.length > 0 || isChanged(document) || loss < 1) return [];
+  return [`let \`apply\` change the service, and cost ${loss} %; --fixed leaves them out`];
 }
 
 function groupTexts({ plan, logs = [] }: PlanDocument): readonly string[] {

@@ -22,7 +22,7 @@ import {
   verdictLines,
   violatedDependencyText,
 } from './common.ts';
-import { failedMoves, movesConclusion, movesTexts } from './moves-report.ts';
+import { decisiveMoves, movesConclusion, movesTexts } from './moves-report.ts';
 
 export interface SimulationView {
   readonly file: string;
@@ -45,8 +45,8 @@ export function simulationReport(view: SimulationView, output: Stream): string {
   const stream = reportStream(output);
   const { result, moves = [], faults, trace, history, events } = view;
   const { figures, invariants, verdict, linearizable, fault } = result;
-  const failed = failedMoves(moves);
-  const [tag, tone, sentence] = failed ? movesConclusion(failed) : [verdict, ...conclusion(view)];
+  const moved = decisiveMoves(moves, verdict);
+  const [tag, tone, sentence] = moved ? movesConclusion(moved) : [verdict, ...conclusion(view)];
   const lines = [...verdictLines(tag, tone, sentence, stream)];
   const add = (label: string, ...texts: readonly string[]): void => {
     lines.push(...field(label, texts, stream.columns));

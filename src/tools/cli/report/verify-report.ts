@@ -79,7 +79,8 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
     add('Schedules', ...scheduleTexts(random, view));
   }
   add('Moves', ...movesTexts(moves));
-  if (failed) add('Replay', `optimize sim ${view.input} --faults all --seed ${failed.seed}`);
+  if (failed)
+    add('Replay', `optimize sim ${view.input} --faults ${failed.faultNames} --seed ${failed.seed}`);
   if (notCovered.length > 0 && counterexample === null) {
     add('Not covered', `no command was sent on ${nameList(notCovered, namesMax(notCovered))}`);
   }

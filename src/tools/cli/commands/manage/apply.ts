@@ -122,14 +122,24 @@ function printChange(out: Stream, { before, after, found, target, notes }: Chang
   const [had, gets] = [hostCount(before.catalog), hostCount(after)];
   const placement = [
     ...(had === gets ? [] : [`from ${had} to ${counted(gets, 'host')}`]),
+    ...(had === gets && isShared(before.catalog) !== isShared(after)
+      ? [`the new groups ${isShared(after) ? 'share their hosts' : 'have hosts of their own'}`]
+      : []),
     ...(other ? [`from ${placementText(other.zones)} to ${placementText(zones)}`] : []),
   ];
+  const hasRoles = target.release.roles.length > 1 && moving > 0;
+  const warning =
+    'messages between roles may be lost. A request then hangs, unless the roles resend';
   printVerdict(
     out,
     ['plan', 'undecided', sentence],
-    { State: notes, Placement: placement },
+    { State: notes, Placement: placement, Warning: hasRoles ? [warning] : [] },
     table([head, ...rows]),
   );
+}
+
+function isShared(catalog: Catalog): boolean {
+  return activeGroups(catalog).every(({ hosts }) => hosts.pool === 'shared');
 }
 
 function hostCount(catalog: Catalog): number {
