@@ -164,7 +164,7 @@ export function keysText(written: Program, role: string, keys: Keys): string {
 /** Says what an e-node of a service stands for, as `operator: details`. */
 export function serviceText({ egraph, written }: ServiceSpace, id: NodeId): string {
   const { op, payload, children } = egraph.node(id);
-  if (payload === undefined) return op === 'replicated' ? `${op}: one log for all commands` : op;
+  if (payload === undefined) return op === 'replicated' ? `${op}: one group for all commands` : op;
   if (typeof payload === 'string') return `${op}: ${payload}`;
   if (isNames(payload)) return `${op}: the reads ${payload.join(', ')}`;
   // The last child is the role, and the oldest e-node of its class has its name.

@@ -4,6 +4,7 @@
  */
 
 import { err, ok, type Result } from '../../base/result.ts';
+import { isOperator } from '../../language/ir/buckets.ts';
 import type { Lineage } from '../runtime/volume.ts';
 import { findChange, openSource, type Refusal, readImages, refuse } from './source.ts';
 import { type Migrated, type MigrationOptions, migrateState, programDifference } from './state.ts';
@@ -35,12 +36,11 @@ export function migrate(request: MigrationRequest): Result<Migration, Refusal> {
   const source = opened.value;
   const path = locateTarget(to, source);
   if (path.kind === 'err') return path;
-  const grouped = [...source.lineage.program.roles, ...target.program.roles].find(
-    ({ groups }) => groups !== undefined,
-  );
-  if (grouped !== undefined) {
-    const remedy = '`optimize apply` changes such plans, in a managed deployment';
-    return refuse('input', `\`${grouped.name}\` has groups, whose data cannot be moved; ${remedy}`);
+  const roles = [...source.lineage.program.roles, ...target.program.roles];
+  if (roles.some(({ name, groups }) => isOperator(name) || groups !== undefined)) {
+    const remedy =
+      '`optimize apply` changes such plans while they run, and `optimize --fixed` makes one without them';
+    return refuse('input', `the data of a plan with buckets or groups cannot be moved; ${remedy}`);
   }
   // Another program may have other external functions, without which its logs cannot be read.
   const difference = programDifference(source.lineage.original, target.original);

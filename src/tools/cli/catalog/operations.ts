@@ -77,8 +77,8 @@ export const serviceCommands: readonly CommandSpec[] = [
     name: 'migrate',
     summary: 'carry the data of a stopped deployment to another plan',
     description: `Carries the durable state of a stopped deployment to another plan of the same
-      program. It never changes the source. If it is interrupted, run it again. A program with a
-      replicated role changes its plan with \`apply\` instead.`,
+      program. It never changes the source. If it is interrupted, run it again. A plan with
+      buckets is changed by \`apply\` instead.`,
     arguments: planOrProgram,
     everyday: [
       { name: 'from', detail: '(the folder of all nodes)', isRequired: true },
