@@ -151,8 +151,8 @@ test('groups come and go inside the hosts, which all serve HTTP', soak, async ()
   await controller.stop('SIGKILL');
   controller = await cluster.startController();
   await cluster.startHost(0);
-  await until(() => groupsOn(0) === '');
-  expect([1, 2, 3].map(groupsOn)).toEqual(['g4,g5', 'g4,g5', 'g4,g5']);
+  // The first controller may have died before it had removed the old groups from every host.
+  await until(() => groupsOn(0) === '' && [1, 2, 3].every((host) => groupsOn(host) === 'g4,g5'));
   await cluster.untilReady(0);
   await takeAt(0, 1, 2);
 

@@ -65,14 +65,14 @@ test("an interrupt before the check returns the model's choice, and marks it", s
 });
 
 test.each([
-  { file: 'tickets.ir', keepsAdvice: true },
-  { file: 'voting.ir', keepsAdvice: false },
+  { file: 'tickets.ir', steps: ['partition/buckets'], keepsAdvice: true },
+  { file: 'voting.ir', steps: [], keepsAdvice: false },
 ])('the original of $file is kept, with the record of the search', soak, async (each) => {
   benchmarkEnds(null);
   const predicted = (await optimized(each.file)).document;
   const { document } = await optimized(each.file, '--measure');
   expect(document.measured?.length).toBeGreaterThan(0);
-  expect(document.trace).toEqual([]);
+  expect(document.trace.map(({ rule }) => rule)).toEqual(each.steps);
   expect(document.declined).toEqual(predicted.declined);
   expect(document.blocked).toEqual(each.keepsAdvice ? predicted.blocked : []);
   writeFileSync('plan.json', JSON.stringify(document));
