@@ -39,7 +39,10 @@ export const compartmentalized: OptimizeOptions = { model: publishedModel, machi
 
 /** Returns the optimizer's plan, as read from its document. Migrations refuse batches and groups. */
 export async function optimized(text: string, options: OptimizeOptions = {}): Promise<Lineage> {
-  const result = await optimize({ name: 'program.ir', text }, { serviceRules: [], ...options });
+  const result = await optimize(
+    { name: 'program.ir', text },
+    { serviceRules: [], fixed: true, ...options },
+  );
   if (result.kind === 'err') throw new Error(result.error[0]?.message);
   const loaded = loadPlan(result.value.document, 'plan.json');
   if (loaded.kind === 'err') throw new Error(loaded.error.diagnostics[0]?.message);
