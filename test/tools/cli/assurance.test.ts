@@ -60,7 +60,7 @@ test('a function of the program cannot replace a built-in one in its log', async
 
 test("prove does not trust a plan's copy of a template, even with a matching digest", async () => {
   const { out } = await run('tally.ir', ...unchanged);
-  expect(out).toContain('the sessions are correct (trusted, not proved)');
+  expect(out).toContain('the sessions and the moves of keys are correct (trusted, not proved)');
   expect((await run('prove', 'plan.json')).status).toBe(0);
   const plan = JSON.parse(read('plan.json').replaceAll('last < id', 'last <= id'));
   plan.program.sha256 = sha256(plan.program.text);
