@@ -2,6 +2,7 @@
 
 import { binary, call } from './build.ts';
 import { type Expression, int } from './expression.ts';
+import type { Channel } from './program.ts';
 import type { Column, Type } from './type.ts';
 
 /** Keys hash to the buckets below this number. The bucket with this number is the directory. */
@@ -35,6 +36,18 @@ export const READER = 'compart_reader';
 /** An operator's messages are rare, may be large, and are hidden from applications. */
 export function isOperator(role: string): boolean {
   return role === OPERATOR;
+}
+
+/** Checks whether a channel forbids loss, duplicates or overtaking, all of which a plain move can cause. */
+export function isStrict({ flags }: Channel): boolean {
+  return !flags.lossy || !flags.duplicating || flags.ordered;
+}
+
+/** A node delays this request until the strict messages behind it are finished. A taken name gets a number. */
+export const drainChannelName = 'awaitDrain';
+
+export function isDrainChannel({ name, from }: Channel): boolean {
+  return isOperator(from) && name.startsWith(drainChannelName);
 }
 
 /** The buckets from `lo` to below `hi`. */
@@ -80,5 +93,10 @@ export interface MovableRole extends BucketRange {
   readonly inputs: Readonly<Record<string, Expression>>;
   /** The channels that tell a client to look for another group. */
   readonly redirects: readonly string[];
-  readonly channels: Readonly<Record<OperatorRequest, string>>;
+  /** By strict input: the channel that tells its client that the role has taken it. */
+  readonly receipts?: Readonly<Record<string, string>>;
+  /** A role has `turn` if its group moves as a whole, and `drain` if it sends strict messages within it. */
+  readonly channels: Readonly<
+    Record<OperatorRequest, string> & Partial<Record<'turn' | 'drain', string>>
+  >;
 }

@@ -7,6 +7,7 @@ import { groupBy } from '../../base/collections.ts';
 import {
   type BucketRange,
   bucketOfKey,
+  isStrict,
   type MovableRole,
   type MovedTable,
   OPERATOR,
@@ -17,12 +18,14 @@ import { eventRelations, isEventClause } from '../ir/events.ts';
 import { type Expression, int, WILDCARD } from '../ir/expression.ts';
 import { type Keys, keyExpression } from '../ir/partition-key.ts';
 import type { Channel, Program, Role } from '../ir/program.ts';
-import { inboundChannels, isExternal } from '../ir/schema.ts';
+import { inboundChannels, isExternal, outboundChannels } from '../ir/schema.ts';
 import { type Column, INT, STRING } from '../ir/type.ts';
 import { typeOf } from '../ir/typing.ts';
 import { separateAggregates } from './aggregates.ts';
 import type { Binding, Expansion, Instance, Module } from './expansion.ts';
+import { senderOf } from './messages.ts';
 import type { Sessions } from './once.ts';
+import { addClosing, addSilence, type Closing, muteWhile } from './promises.ts';
 import type { BucketIndex, Replica } from './replicate.ts';
 import { copyName, keyIn, namesOf, type Row, tupleOf } from './rows.ts';
 import { relationOf, rowOf } from './state.ts';
@@ -33,6 +36,8 @@ export const bucketTemplates = ['handover', 'transfer', 'moved-sessions', 'inspe
 /** The buckets of a role. With keys, those are all buckets. A role without a log has one for each member. */
 export interface Bucketing extends BucketRange {
   readonly keys: Keys | null;
+  /** True if the roles of its group move together. */
+  readonly movesAsWhole?: boolean;
 }
 
 export interface BucketOptions extends Bucketing {
@@ -81,6 +86,8 @@ export class Buckets {
   readonly #tables: readonly Table[];
   readonly #handover: Instance;
   readonly #transfer: Instance;
+  readonly #closing: Closing | null;
+  readonly #receipts = new Map<string, string>();
   readonly #redirects = new Map<string, string>();
   readonly #sampler: Readonly<Record<'sampling' | 'sampled', string>>;
 
@@ -89,8 +96,10 @@ export class Buckets {
     this.#expansion = expansion;
     this.#role = written.name;
     this.#options = options;
-    this.#inputs = inboundChannels(expansion.program, written.name).filter(
-      ({ name }) => name !== sessions?.ack,
+    // No strict message is in flight within a group that moves, so none needs the gate.
+    const { program } = expansion;
+    this.#inputs = inboundChannels(program, written.name).filter(
+      (each) => each.name !== sessions?.ack && (isExternal(program, each.from) || !isStrict(each)),
     );
     const ownClauses = expansion.role(written.name).clauses;
     this.#handover = this.#instantiate('handover', {
@@ -101,7 +110,8 @@ export class Buckets {
       sampling: this.#addRelation('sampling', integers('place', 's')),
       sampled: this.#addRelation('sampled', [...integers('b'), key]),
     };
-    if (options.keys === null) this.#sendOnlyAsOwner(ownClauses);
+    this.#closing = options.movesAsWhole ? addClosing(expansion, this.#role, this.#handover) : null;
+    this.#sendOnlyAsOwner(ownClauses);
     this.#addGate();
     const own = this.#ownTables();
     const ofSessions = sessions === null ? [] : this.#sessionTables(sessions);
@@ -112,7 +122,8 @@ export class Buckets {
 
   /** The channels whose messages promise that a change will last. */
   get acknowledgements(): readonly string[] {
-    return [this.#handover('reached'), this.#transfer('pageTaken')];
+    const ofClosing = this.#closing === null ? [] : [this.#closing.acknowledgement];
+    return [this.#handover('reached'), this.#transfer('pageTaken'), ...ofClosing];
   }
 
   /** The relation that has the bucket of this tick's command. */
@@ -160,7 +171,9 @@ export class Buckets {
       tables,
       inputs: Object.fromEntries(this.#inputs.map((each) => [each.name, this.#bucketOf(each)])),
       redirects: [...this.#redirects.values()],
+      ...(this.#receipts.size > 0 && { receipts: Object.fromEntries(this.#receipts) }),
       channels: {
+        ...this.#closing?.channels,
         order: this.#handover('order'),
         capture: transfer('capture'),
         askLeader: inspection('askLeader'),
@@ -218,13 +231,22 @@ export class Buckets {
     const role = expansion.role(this.#role);
     const events = new Set(eventRelations(expansion.program, role));
     // A reply that waits for the disk follows its event by one tick. A guard would cost it the fast path.
-    if (this.#options.isByMember) for (const name of echoesOf(role, events)) events.add(name);
+    const { written, keys } = this.#options;
+    if (written.log === undefined) for (const name of echoesOf(role, events)) events.add(name);
+    const isOnState = (clause: Clause): boolean =>
+      clause.kind === 'send' && !isEventClause(clause, events);
+    const strict = outboundChannels(expansion.program, this.#role).filter(isStrict);
     const isOwner = holds(this.#handover('isOwner'), []);
     const guarded = (clause: Clause): Clause =>
-      own.includes(clause) && clause.kind === 'send' && !isEventClause(clause, events)
+      own.includes(clause) && isOnState(clause) && !namesOf(strict).includes(clause.head.relation)
         ? { ...clause, body: [...clause.body, isOwner] }
         : clause;
-    expansion.change(this.#role, ({ clauses }) => ({ clauses: clauses.map(guarded) }));
+    if (keys === null) {
+      expansion.change(this.#role, ({ clauses }) => ({ clauses: clauses.map(guarded) }));
+    }
+    if (strict.length === 0) return;
+    const silent = addSilence(expansion, this.#role, this.#handover, this.#closing);
+    for (const channel of strict) muteWhile(expansion, this.#role, channel, isOnState, silent);
   }
 
   /** Hides the commands of other groups' buckets from the role, and redirects their clients. */
@@ -244,23 +266,35 @@ export class Buckets {
         const isDue = holds(sampling, [WILDCARD, WILDCARD]);
         clauses.push(now(sampled, [bucket, call('str', tupleOf(key))], [isDue, arrives]));
       }
-      const sender =
-        args[columns.findIndex(({ type }) => type.kind === 'id' && type.role === from)];
-      if (sender !== undefined && isExternal(expansion.program, from)) {
-        clauses.push(send(this.#redirectTo(from), sender, [bucket], [arrives, holds(foreign, [])]));
+      const sender = senderOf(input);
+      if (sender !== null && isExternal(expansion.program, from)) {
+        const redirect = this.#redirects.get(from) ?? this.#addReply('moved', from, 'bucket');
+        this.#redirects.set(from, redirect);
+        clauses.push(send(redirect, sender, [bucket], [arrives, holds(foreign, [])]));
+        if (this.#needsReceipt(input)) {
+          const receipt = this.#addReply(`taken_${name}`, from);
+          this.#receipts.set(name, receipt);
+          // Only a group under a controller has `owns`.
+          const isTaken = [arrives, lacks(foreign, []), holds(this.#handover('owns'), [bucket])];
+          clauses.push(send(receipt, sender, [], isTaken));
+        }
       }
       expansion.addClauses(this.#role, clauses, name);
     }
   }
 
-  #redirectTo(clients: string): string {
-    const known = this.#redirects.get(clients);
-    if (known !== undefined) return known;
+  /** A redirect concerns the latest request of a client, so a client must wait even if there is no reply. */
+  #needsReceipt(input: Channel): boolean {
+    const commands = this.#expansion.program.workload?.commands ?? [];
+    const isAnswered = commands.some(({ send }) => send.relation === input.name);
+    return isStrict(input) && !isAnswered && this.#options.written.log === undefined;
+  }
+
+  #addReply(hint: string, clients: string, ...columns: readonly string[]): string {
     const { program } = this.#expansion;
-    const name = this.#expansion.claim('moved');
-    const channel = unreliable(name, integers('bucket'), { from: this.#role, to: clients });
+    const name = this.#expansion.claim(hint);
+    const channel = unreliable(name, integers(...columns), { from: this.#role, to: clients });
     this.#expansion.program = { ...program, channels: [...program.channels, channel] };
-    this.#redirects.set(clients, name);
     return name;
   }
 

@@ -9,7 +9,7 @@ import { isReplicated } from '../ir/schema.ts';
 import { membersOf } from '../ir/size.ts';
 import type { Bucketing } from './buckets.ts';
 import { namesOf } from './rows.ts';
-import { unreplicatedWithState, whyImmovable } from './unreplicated.ts';
+import { movedWithoutLog, strictWithin, whyImmovable } from './unreplicated.ts';
 
 const builtinsOfBuckets = ['contains', 'hash', 'ordinal', 'single', 'size', 'slice', 'str'];
 
@@ -18,9 +18,9 @@ export function bucketsOf(
   written: Program,
   design: Design,
 ): Result<ReadonlyMap<string, Bucketing>, string> {
-  const unreplicated = unreplicatedWithState(written);
+  const unreplicated = movedWithoutLog(written);
   if (!isReplicated(written) && !unreplicated.some(({ sequential }) => sequential)) {
-    return err('it has no sequential role with state; --tolerate F replicates one');
+    return err('it has no sequential role; --tolerate F replicates one');
   }
   const [obstacle] = unreplicated.flatMap((role) => whyImmovable(written, role) ?? []);
   if (obstacle !== undefined) return err(obstacle);
@@ -52,12 +52,14 @@ function canHaveLog(written: Program, { name, log, sequential }: Role): boolean 
  * own. Every other member gets one bucket. If there are only such members, the last gets the rest.
  */
 function divideBuckets(written: Program, design: Design): ReadonlyMap<string, Bucketing> {
-  const roles = [...written.roles.filter(({ log }) => log), ...unreplicatedWithState(written)];
+  const roles = [...written.roles.filter(({ log }) => log), ...movedWithoutLog(written)];
   const shares = (role: Role): boolean => canHaveLog(written, role);
   // A new version may declare its roles in another order.
   const sharing = namesOf(roles.filter(shares)).toSorted();
   const others = namesOf(roles.filter((role) => !shares(role))).toSorted();
   const shared = bucketCount - sum(others.map((name) => membersOf(written, name)));
+  const members = sum(roles.map(({ name }) => membersOf(written, name)));
+  const movesAsWhole = members > 1 || strictWithin(written).length > 0;
   const buckets = new Map<string, Bucketing>();
   let lo = 0;
   const names = [...sharing, ...others];
@@ -66,7 +68,12 @@ function divideBuckets(written: Program, design: Design): ReadonlyMap<string, Bu
       ? lo + membersOf(written, name)
       : Math.floor(((index + 1) * shared) / sharing.length);
     const keys = designOf(design, name)?.keys ?? null;
-    buckets.set(name, { keys, lo, hi: index === names.length - 1 ? bucketCount : hi });
+    buckets.set(name, {
+      keys,
+      movesAsWhole,
+      lo,
+      hi: index === names.length - 1 ? bucketCount : hi,
+    });
     lo = hi;
   }
   return buckets;

@@ -1,51 +1,96 @@
 /**
- * Lets a role that has state and no log move between groups.
+ * Lets a role without a log move between groups.
  *
  * It obeys the same orders as a group, and its disk stands for the log. Without keys, each member is a
  * bucket of its own.
  */
 
 import { at, defined } from '../../base/assert.ts';
+import { reachable } from '../../base/graph.ts';
 import { claimName } from '../../base/unused-name.ts';
+import { isStrict } from '../ir/buckets.ts';
 import { binary, holds, lacks, next, now, send, variables } from '../ir/build.ts';
 import type { Clause } from '../ir/clause.ts';
 import type { ServiceDesign } from '../ir/design.ts';
+import { eventRelations, isEventClause } from '../ir/events.ts';
 import { int, variable, variablesOf, WILDCARD } from '../ir/expression.ts';
-import type { Program, Role } from '../ir/program.ts';
-import { channelNamed, onceChannels } from '../ir/schema.ts';
+import type { Channel, Program, Role } from '../ir/program.ts';
+import {
+  channelNamed,
+  inboundChannels,
+  isExternal,
+  onceChannels,
+  outboundChannels,
+} from '../ir/schema.ts';
 import { membersOf } from '../ir/size.ts';
 import { INT } from '../ir/type.ts';
 import { lowerDefaults } from './aggregates.ts';
 import { type BucketOptions, Buckets } from './buckets.ts';
 import type { Expansion, Module } from './expansion.ts';
-import { divertSends } from './messages.ts';
+import { divertSends, senderOf } from './messages.ts';
 import { addGroupCount } from './ports.ts';
 import type { BucketIndex, Replica } from './replicate.ts';
 import { addressedColumns, copyName, namesOf } from './rows.ts';
 import { isCarried } from './state.ts';
 import { delaysAsInputs, timersAsDelays } from './timers.ts';
 
-export function unreplicatedWithState(program: Program): readonly Role[] {
+/** Returns the roles without a log that get buckets. All others run in every group alike. */
+export function movedWithoutLog(program: Program): readonly Role[] {
+  const roles = program.roles.filter(({ external, log }) => !external && log === undefined);
   const hasState = ({ name, clauses }: Role): boolean =>
     clauses.some(({ kind }) => kind === 'next') || onceChannels(program, name).length > 0;
-  return program.roles.filter((role) => role.log === undefined && hasState(role));
+  const own = namesOf(
+    roles.filter((role) => hasState(role) || (role.sequential && !isPartitioned(role))),
+  );
+  // A strict message must not set out while its receiver moves.
+  const strictSenders = (name: string): readonly string[] =>
+    namesOf(
+      roles.filter((role) =>
+        outboundChannels(program, role.name).some((each) => each.to === name && isStrict(each)),
+      ),
+    );
+  const upstream = reachable(own, strictSenders);
+  return roles.filter(
+    (role) => own.includes(role.name) || (upstream.has(role.name) && !isRelay(program, role)),
+  );
+}
+
+function isPartitioned({ parts, groups }: Role): boolean {
+  return parts !== null || groups !== undefined;
+}
+
+/** Checks whether a role sends only in reaction to the strict messages of other nodes. */
+function isRelay(program: Program, role: Role): boolean {
+  const events = eventRelations(program, role);
+  const reacts = (clause: Clause): boolean =>
+    (clause.kind !== 'send' || isEventClause(clause, events)) &&
+    clause.body.every(({ kind }) => kind !== 'expired');
+  const inputs = inboundChannels(program, role.name);
+  return (
+    role.timers.length === 0 &&
+    role.clauses.every(reacts) &&
+    inputs.every((each) => isStrict(each) && !isExternal(program, each.from))
+  );
 }
 
 /** Returns why such a role cannot move, or null if it can. */
-export function whyImmovable(
-  { channels }: Program,
-  { name, of, parts, groups }: Role,
-): string | null {
-  if (of !== null || parts !== null || groups !== undefined) {
-    return `\`${name}\` has state, no log, and several processes for each member`;
+export function whyImmovable(program: Program, role: Role): string | null {
+  if (isPartitioned(role)) {
+    return `\`${role.name}\` divides its keys by hand, and not by buckets; remove its \`parts\` or \`groups\``;
   }
-  const strict = channels.find(
-    ({ from, to, flags }) =>
-      [from, to].includes(name) && (!flags.lossy || !flags.duplicating || flags.ordered),
+  const anonymous = inboundChannels(program, role.name).find(
+    (each) => isExternal(program, each.from) && !each.flags.lossy && senderOf(each) === null,
   );
-  return strict === undefined
+  return anonymous === undefined
     ? null
-    : `a move of \`${name}\` can lose and repeat messages, which the flags of \`${strict.name}\` forbid`;
+    : `a move could not hand a message on \`${anonymous.name}\` back; add a column of the type \`${anonymous.from}\``;
+}
+
+/** Returns the strict channels between nodes. */
+export function strictWithin(program: Program): readonly Channel[] {
+  return program.channels.filter(
+    (each) => isStrict(each) && !isExternal(program, each.from) && !isExternal(program, each.to),
+  );
 }
 
 /** Returns why a design needs a log that the role lacks, or null if it does not. */
@@ -57,6 +102,9 @@ export function whyNotWithoutLog(
   if (isBatched) return `\`${role.name}\` has no log that could order batches`;
   if (keys === null) return null;
   if (membersOf(written, role.name) > 1) return `\`${role.name}\` has several members`;
+  const inner = strictWithin(written).find(({ from, to }) => [from, to].includes(role.name));
+  if (inner !== undefined)
+    return `\`${inner.name}\` has flags, so \`${role.name}\` moves as a whole`;
   // The written role loses all its volatile facts at once, and groups crash one at a time.
   const volatile = role.relations.find(({ name, durable }) => !durable && isCarried(role, name));
   return volatile === undefined

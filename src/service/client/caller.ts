@@ -314,7 +314,7 @@ export class Caller {
   /** Sends the request to the first connected member that may get it, or leaves it for a sweep. */
   #attempt(call: Call): void {
     const { endpoint, fact } = call.request;
-    const { retryMs, until, receivers } = endpoint.channel;
+    const { retryMs, until, receipt, receivers } = endpoint.channel;
     call.node = null;
     call.dueAt = 0;
     if (call.request.isAbandoned?.()) return;
@@ -332,7 +332,7 @@ export class Caller {
       // A late reply to a long poll is no sign of a failover, so it backs off from the start.
       const waitedMs = now - call.began + (call.request.isLongPoll ? 2 * failoverMs : 0);
       call.dueAt = now + backoffMs((retryMs ?? Number.POSITIVE_INFINITY) * (1 + bySize), waitedMs);
-      if (until.length === 0) this.#succeed(call, undefined);
+      if (until.length === 0 && receipt === undefined) this.#succeed(call, undefined);
       else this.#silentSince ??= this.#clock.now();
       return;
     }

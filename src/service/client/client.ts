@@ -153,7 +153,8 @@ export class Client<Typed extends Operations = Operations> {
         queueMax: settings.queueMax ?? defaults.queueMax,
         queueBytesMax: defaults.queueBytesMax,
         onUnmatched: (channel, fact) => {
-          if (onMessage === undefined) return;
+          const isReceipt = this.service.requests.some(({ receipt }) => receipt === channel);
+          if (onMessage === undefined || isReceipt) return;
           const fields = this.service.replies.find(({ name }) => name === channel)?.columns ?? [];
           defer(() => onMessage(channel, dataOf({ kind: 'record', fields }, fact)));
         },
@@ -178,7 +179,7 @@ export class Client<Typed extends Operations = Operations> {
   /**
    * Sends a request, and resolves with the columns of its reply. Neither includes the client id or
    * the request id. On a one-way channel, it resolves with `undefined` once the request is handed to
-   * a connection. A method of a class takes its key and arguments, and gives `{ result }`.
+   * a connection, or has its receipt. A method of a class takes its key and arguments, and gives `{ result }`.
    * Rejects with `ClientError`.
    */
   call<Channel extends keyof Typed & string>(

@@ -50,6 +50,7 @@ export function describeService(
   movable: readonly MovableRole[] = [],
 ): Service {
   const buckets = new Map(movable.flatMap(({ inputs }) => Object.entries(inputs)));
+  const receipts = new Map(movable.flatMap(({ receipts = {} }) => Object.entries(receipts)));
   const topology = wireTopology(program, {});
   const isExternal = (role: string): boolean => roleNamed(program, role)?.external === true;
   const served = admittedRoles(program, movable.length > 0);
@@ -75,9 +76,12 @@ export function describeService(
   const retryMs = program.workload?.retryMs ?? sessionRetryMs;
   const requests = inputs.filter(isOwn).map((channel): RequestChannel => {
     const method = source?.methods.get(channel.name);
-    const request = { ...describe(channel, outputs.filter(isOwn)), ...(method && { method }) };
+    const receipt = receipts.get(channel.name);
+    const described = describe(channel, outputs.filter(isOwn));
+    const request = { ...described, ...(method && { method }), ...(receipt && { receipt }) };
     const session = sessions.findIndex(({ error }) => mayReject(program, request, error));
-    if (session === -1) return request;
+    const isAtMostOnce = !channel.flags.duplicating;
+    if (session === -1) return { ...request, ...(isAtMostOnce && { isAtMostOnce }) };
     const keyColumns = variablesOf(buckets.get(channel.name) ?? channel.group ?? int(0));
     const isGroupedByClient = keyColumns.includes(channel.columns[0]?.name ?? '');
     return { ...request, retryMs, session, ...(isGroupedByClient && { isGroupedByClient }) };

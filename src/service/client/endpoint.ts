@@ -101,8 +101,14 @@ export class Endpoint {
     return at(at(this.#receivers, member), partition);
   }
 
-  /** Returns the result of `request` if this reply completes it, and null otherwise. */
-  resultOf(request: Fact, channel: string, reply: Fact, hasKey: boolean): object | null {
+  /** Returns the result of `request` if this reply completes it, and null otherwise. A receipt has none. */
+  resultOf(
+    request: Fact,
+    channel: string,
+    reply: Fact,
+    hasKey: boolean,
+  ): object | undefined | null {
+    if (this.channel.until.length === 0 && channel === this.channel.receipt) return undefined;
     const holds = (condition: Condition): boolean => {
       // The stored reply of an idempotency key may repeat the client id of an earlier attempt.
       if (hasKey && 'request' in condition && condition.request[0] === 0) return true;

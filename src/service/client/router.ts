@@ -44,6 +44,13 @@ interface Sent {
   isAnswered: boolean;
 }
 
+interface Route {
+  /** The column of the client id, or -1. */
+  readonly client: number;
+  readonly bucketOf: (fact: Fact) => Fact | null;
+  readonly isAtMostOnce: boolean;
+}
+
 export class Router implements Connections {
   readonly #options: RouterOptions;
   /** By `addressKey`, and by bucket. */
@@ -51,11 +58,11 @@ export class Router implements Connections {
   #owners: readonly (GroupLink | undefined)[] = [];
   #revision = -1;
   #newest: GroupInterface | null = null;
-  /** The place of the client id, and the bucket, for each request channel. */
-  readonly #routes = new Map<string, { client: number; bucketOf: (fact: Fact) => Fact | null }>();
+  /** By request channel. */
+  readonly #routes = new Map<string, Route>();
   readonly #sent = new Map<number, Sent>();
-  /** The clients whose request was redirected. */
-  readonly #redirected = new Set<number>();
+  /** The requests that a group has refused and no other has got, by client. */
+  readonly #redirected = new Map<number, Sent>();
   #problem: string | null = 'the directory has not answered yet';
   /** Null while the directory is being read. */
   #cancelPoll: (() => void) | null = null;
@@ -120,6 +127,8 @@ export class Router implements Connections {
     if (link === undefined || channel === undefined) return false;
     // During an upgrade, the group may run a version in which the request has other columns.
     if (codec.signature !== undefined && codec.signature !== channel.codec.signature) return false;
+    // The role that replies may be another one, and would drop its only reply.
+    if (route?.isAtMostOnce && !link.connections.isReady && link.problem() !== null) return false;
     sent.isRetried = sent.link === link;
     sent.link = link;
     if (sent.only !== null) {
@@ -139,7 +148,10 @@ export class Router implements Connections {
     this.#cancelPoll = null;
     try {
       const listing = await directory.read();
-      if (listing.revision !== this.#revision) await this.#follow(listing);
+      const isNew = listing.revision !== this.#revision;
+      if (isNew) await this.#follow(listing);
+      // A refusal may arrive after the revision that has ended its move.
+      if (!this.#isClosed && (isNew || listing.move === null)) this.#sendRedirected();
     } catch (thrown) {
       // The cached owners stay in use while the directory is down.
       if (!(thrown instanceof ClientError)) throw thrown;
@@ -171,12 +183,20 @@ export class Router implements Connections {
     this.#owners = owners.slice(0, bucketCount).map((id) => links.get(id));
     const newest = contacts.findLast(({ id }) => owners.includes(id))?.interface;
     if (newest !== undefined && newest !== this.#newest) this.#routeBy(newest);
-    for (const client of this.#redirected) {
-      const sent = this.#sent.get(client);
-      if (sent !== undefined) this.#send(Object.assign(sent, { link: null }));
-    }
-    this.#redirected.clear();
     this.#updateProblem();
+  }
+
+  /** A caller repeats the other requests itself, if it may. */
+  #sendRedirected(): void {
+    for (const [client, sent] of this.#redirected) {
+      const isOver =
+        this.#sent.get(client) !== sent || this.#send(Object.assign(sent, { link: null }));
+      if (isOver || !this.#isAtMostOnce(sent)) this.#redirected.delete(client);
+    }
+  }
+
+  #isAtMostOnce({ codec }: Sent): boolean {
+    return this.#routes.get(codec.name)?.isAtMostOnce === true;
   }
 
   #routeBy(newest: GroupInterface): void {
@@ -184,7 +204,7 @@ export class Router implements Connections {
     const buckets = new Map(roles.flatMap(({ inputs }) => Object.entries(inputs)));
     // Opening a session is not the latest request of the client whose id it uses.
     const opens = (service.sessions ?? []).map(({ open }) => ({ ...open, client: null }));
-    for (const { name, columns, client } of [...service.requests, ...opens]) {
+    for (const { name, columns, client, isAtMostOnce = false } of [...service.requests, ...opens]) {
       const route = [buckets.get(name) ?? int(0)];
       const bucketOf = compilePartitionKey(
         declarationsOf(service),
@@ -194,6 +214,7 @@ export class Router implements Connections {
       this.#routes.set(name, {
         client: client?.length === 1 ? (client[0] as number) : -1,
         bucketOf,
+        isAtMostOnce,
       });
     }
     this.#newest = newest;
@@ -227,13 +248,14 @@ export class Router implements Connections {
     const bucket = this.#routes.get(sent.codec.name)?.bucketOf(sent.fact)?.[0] as number;
     if (this.#owners[bucket] !== from && this.#send(sent)) return;
     if (this.#redirected.size === 0 && this.#cancelPoll !== null) this.#pollIn(0);
-    this.#redirected.add(client);
+    this.#redirected.set(client, sent);
   }
 
   #handleChange(link: GroupLink, node: number, problem: string | null): void {
     for (const sent of problem === null ? [] : this.#sent.values()) {
       const receiver = link.channels.get(sent.codec.name)?.nodes[sent.member];
-      if (sent.link === link && receiver === node && !sent.isAnswered) this.#send(sent);
+      const isLost = sent.link === link && receiver === node && !sent.isAnswered;
+      if (isLost && !this.#isAtMostOnce(sent)) this.#send(sent);
     }
     this.#updateProblem();
   }

@@ -63,6 +63,10 @@ export interface RequestChannel extends ServiceChannel {
   readonly retryMs: number | null;
   /** The replies that complete a request. A channel without any is one-way. */
   readonly until: readonly Completion[];
+  /** Present if the channel forbids duplicates, and no session removes them. */
+  readonly isAtMostOnce?: true;
+  /** The reply without columns by which a managed group says that it has taken the request. */
+  readonly receipt?: string;
   /** Present for a `once` request: the position of its session in `Service.sessions`. */
   readonly session?: number;
   /** Present if the client id selects the group, so that two client ids share no session. */

@@ -17,6 +17,7 @@ import { type Admin, activeGroups, groupIn } from './admin.ts';
 import { spread } from './assignment.ts';
 import { intentOf } from './change.ts';
 import type { Row } from './group-operator.ts';
+import { close } from './move.ts';
 import { Refusal, type Release } from './release.ts';
 import { footprintsOf, requireHosts, requireRoom } from './room.ts';
 import { readAllBuckets } from './snapshots.ts';
@@ -227,9 +228,16 @@ export async function restore(admin: Admin, restoration: Restoration): Promise<v
   while (ownIn(await admin.read()).some(({ address }) => address === undefined))
     await admin.pause(200);
   const owners = evenOwners(added);
-  for (const [index, role] of restoration.release.roles.entries()) {
+  const { roles } = restoration.release;
+  // A program with several roles has one group.
+  const first = at(ownIn(await admin.read()), 0);
+  const operators = await Promise.all(roles.map(({ lo }) => admin.operatorOf(first, lo)));
+  await Promise.all(operators.map((each) => each.latestMove(startMs)));
+  await close(admin, first.id, operators, loadEpoch);
+  for (const [index, role] of roles.entries()) {
     await load(admin, restoration, { role, index, owners, groups: ownIn(await admin.read()) });
   }
+  await Promise.all(operators.map((each) => each.turn(loadEpoch, 'open')));
   await admin.edit((listing) => {
     const { catalog } = listing;
     const own = ownIn(listing);
@@ -249,6 +257,9 @@ export async function restore(admin: Admin, restoration: Restoration): Promise<v
   do await admin.pause(2 * pollMs);
   while ((await admin.read()).catalog.groups.some(isOld));
 }
+
+/** No move of the directory has so low an epoch. */
+const loadEpoch = 1;
 
 /** Gives each group one range of buckets. */
 function evenOwners(groups: readonly Group[]): readonly number[] {
@@ -279,7 +290,7 @@ async function load(
     const range = role.isKeyed
       ? { lo: owners.indexOf(group.id), hi: owners.lastIndexOf(group.id) + 1 }
       : role;
-    const move = { epoch: 1, ...range };
+    const move = { epoch: loadEpoch, ...range };
     await operator.latestMove(startMs);
     await operator.enter('receiving', move);
     await operator.stage(move.epoch, [...(byGroup.get(group.id) ?? []), ...sessions, ...ledgers]);

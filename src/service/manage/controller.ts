@@ -17,7 +17,15 @@ import {
 } from '../client/catalog.ts';
 import { type Admin, groupIn } from './admin.ts';
 import { withTarget } from './assignment.ts';
-import { adoptInitialState, conclude, recoverDirectory, transfer } from './move.ts';
+import {
+  adoptInitialState,
+  conclude,
+  open,
+  recoverDirectory,
+  resumeSource,
+  sharesOf,
+  transfer,
+} from './move.ts';
 import { FIRST_GROUP, type Platform } from './platform.ts';
 import { Refusal, type Release, roleAt, type Target } from './release.ts';
 import { conversionOf } from './upgrade.ts';
@@ -111,7 +119,7 @@ export class Controller {
     const { catalog, move } = listing;
     if (move !== null) {
       if (!(await this.#abandonLostParty(listing, move)))
-        await conclude(this.#admin, catalog, move);
+        await conclude(this.#admin, await sharesOf(this.#admin, catalog, move));
       return true;
     }
     if (catalog.problem?.isPermanent || this.#admin.now() < this.#restsUntil) return false;
@@ -128,18 +136,20 @@ export class Controller {
    */
   async #abandonLostParty({ catalog, owners }: Listing, move: Move): Promise<boolean> {
     const admin = this.#admin;
-    const { source, target, lo, epoch } = move;
+    const { source, target, epoch } = move;
     const idle = catalog.groups.find(
       ({ id, state }) =>
         [source, target].includes(id) && state === 'retiring' && !owners.includes(id),
     );
     if (idle === undefined || source === NOBODY) return false;
-    if (await (await admin.operatorOf(idle, lo)).hasQuorum()) return false;
+    const shares = await sharesOf(admin, catalog, move);
+    const side = idle.id === target ? 'target' : 'source';
+    const answers = await Promise.all(shares.map((share) => share[side]?.hasQuorum()));
+    if (!answers.includes(false)) return false;
     if ((await admin.read()).owners.includes(idle.id)) return false;
     // It must never come back and complete the move.
     await this.#platform.remove((id) => id === idle.id);
-    if (idle.id === target)
-      await (await admin.operatorOf(groupIn(catalog, source), lo)).order('cancelled', move);
+    await (side === 'target' ? resumeSource(shares) : open(shares, 'target'));
     await admin.change('finish', epoch);
     this.#report(`gave up ${groupName(idle.id)}, which has no quorum and no buckets`);
     return true;
@@ -181,6 +191,7 @@ export class Controller {
     if (lo === undefined) return null;
     const [source, target] = [at(owners, lo), at(wanted, lo)];
     const role = roleAt(await this.#admin.releaseOf(groupIn(catalog, target)), lo);
+    if (role.channels.turn !== undefined) return { epoch, lo, hi: bucketCount, source, target };
     const movesAtOnce = !role.isKeyed || rehashing.length === 1;
     if (movesAtOnce) return { epoch, lo, hi: role.hi, source, target };
     const hiMax = source === NOBODY ? role.hi : Math.min(lo + this.#bucketsPerMove(), role.hi);
@@ -198,31 +209,30 @@ export class Controller {
   async #move(catalog: Catalog, move: Move): Promise<void> {
     const admin = this.#admin;
     const { epoch, lo, hi, source, target } = move;
-    const parties = [source, target]
-      .filter((id) => id !== NOBODY)
-      .map((id) => groupIn(catalog, id));
-    // Only both groups together can end a move, so none begins with a group that is down.
-    for (const group of parties) await (await admin.operatorOf(group, lo)).latestMove();
-    const conversion = source === NOBODY ? null : await this.#conversion(catalog, move);
+    const prepared = (await sharesOf(admin, catalog, move)).map(async (share) => {
+      // Only both groups together can end a move, so none begins with a group that is down.
+      await Promise.all([share.source?.latestMove(), share.target.latestMove()]);
+      return { ...share, conversion: await this.#conversion(catalog, share.move) };
+    });
+    const shares = await Promise.all(prepared);
     if (!(await admin.change('begin', epoch, lo, hi, source, target))) return;
     const startedAt = admin.now();
     try {
-      const rows = await transfer(admin, catalog, move, conversion);
+      const rows = await transfer(admin, shares);
       if (source === NOBODY) return;
       this.#density = lo === bucketCount ? null : rows / (hi - lo);
       const tookMs = Math.round(admin.now() - startedAt);
-      // Roles without keys move without a rest, because they cannot reach each other in between.
-      const { isKeyed } = roleAt(await admin.releaseOf(groupIn(catalog, target)), lo);
-      if (isKeyed && rows > restRowsMin)
+      if (rows > restRowsMin)
         this.#restsUntil = admin.now() + Math.min(restFactor * tookMs, restMsMax);
       this.#report(`moved ${moveText(move)}: ${counted(rows, 'row')} in ${tookMs} ms`);
     } finally {
-      await conclude(admin, catalog, move);
+      await conclude(admin, shares);
       this.#movedAt = admin.now();
     }
   }
 
   async #conversion(catalog: Catalog, move: Move) {
+    if (move.source === NOBODY) return undefined;
     const admin = this.#admin;
     const [source, target, bucket] = [
       groupIn(catalog, move.source),
@@ -235,7 +245,8 @@ export class Controller {
     const [from, to] = [await admin.releaseOf(source), await admin.releaseOf(target)];
     const tablesOf = (release: Release): string =>
       `${roleAt(release, bucket).tables.map(({ name }) => name)}`;
-    if (from.version === to.version && tablesOf(from) === tablesOf(to) && !rehashes) return null;
+    if (from.version === to.version && tablesOf(from) === tablesOf(to) && !rehashes)
+      return undefined;
     const text = mapping && (await admin.directory.file<string>(mapping, OPERATOR));
     const { atMs = admin.wallMs(), kept } = upgrade ?? {};
     return conversionOf({ from, to, bucket, mapping: text, rehashes, atMs, kept, admin });

@@ -73,6 +73,18 @@ export class GroupOperator {
     throw this.#failure(`has left the move ${move.epoch}, which another controller has ended`);
   }
 
+  /** Closes the role to the inputs from outside its group, or opens it. No move closes it twice. */
+  async turn(epoch: number, state: 'closed' | 'open'): Promise<void> {
+    const { turn } = this.role.channels;
+    if (turn !== undefined) await this.#command(turn, [2 * epoch + (state === 'open' ? 1 : 0)]);
+  }
+
+  /** Resolves once the strict messages that the role has sent, and all that they cause, are finished. */
+  async drain(timeoutMs: number): Promise<void> {
+    const { drain } = this.role.channels;
+    if (drain !== undefined) await this.#command(drain, [], timeoutMs);
+  }
+
   /** Resolves once the log has ordered an entry that changes nothing. */
   latestMove(timeoutMs?: number): ReturnType<GroupOperator['order']> {
     return this.order('cancelled', { epoch: 0, lo: 0, hi: 0 }, [], timeoutMs);

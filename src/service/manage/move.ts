@@ -3,35 +3,96 @@
  * sends the orders in their sequence and carries the rows, so it may die at any point.
  */
 
+import { at } from '../../base/assert.ts';
+import { sum } from '../../base/collections.ts';
 import { bucketCount } from '../../language/ir/buckets.ts';
-import { type Catalog, type Contact, type Move, NOBODY } from '../client/catalog.ts';
+import { type Catalog, type Contact, groupName, type Move, NOBODY } from '../client/catalog.ts';
+import { drainMs } from '../wire/limits.ts';
 import { type Admin, groupIn } from './admin.ts';
 import type { GroupOperator, Row } from './group-operator.ts';
+import { Refusal } from './release.ts';
 import type { Conversion } from './upgrade.ts';
 
-/**
- * Takes a move up to the adoption, and resolves with the number of rows. Only the caller who has begun
- * the move may do this, and only once. `conversion` is null if both groups have the same tables.
- */
-export async function transfer(
+/** The share of one role, or of one member without a log, in a move. The first one decides the move. */
+export interface Share {
+  readonly move: Move;
+  readonly source: GroupOperator | null;
+  readonly target: GroupOperator;
+  /** Absent if both groups have the same tables. */
+  readonly conversion?: Conversion | undefined;
+}
+
+export async function sharesOf(
   admin: Admin,
   catalog: Catalog,
   move: Move,
-  conversion: Conversion | null,
-): Promise<number> {
-  const { epoch } = move;
-  const { source, target } = await partiesOf(admin, catalog, move);
-  if (source === null) {
-    await adoptInitialState(target, move);
+): Promise<readonly Share[]> {
+  const operatorOf = (id: number, lo: number) => admin.operatorOf(groupIn(catalog, id), lo);
+  const shares: Share[] = [];
+  for (let { lo } = move; lo < move.hi; ) {
+    const source = move.source === NOBODY ? null : await operatorOf(move.source, lo);
+    const target = await operatorOf(move.target, lo);
+    const hi = Math.min(move.hi, target.role.hi);
+    shares.push({ move: { ...move, lo, hi }, source, target });
+    lo = hi;
+  }
+  return shares;
+}
+
+/**
+ * Takes a move up to the adoption, and resolves with the number of rows. Only the caller who has begun
+ * the move may do this, and only once.
+ */
+export async function transfer(admin: Admin, shares: readonly Share[]): Promise<number> {
+  // The others stay closed until the first has adopted, so their adoption decides nothing.
+  const inTurn = shares.toReversed();
+  const moving = inTurn.flatMap(({ source, ...share }) => (source ? { ...share, source } : []));
+  if (moving.length === 0) {
+    for (const { target, move } of inTurn) await adoptInitialState(target, move);
     return 0;
   }
+  const copies = await Promise.all(moving.map(copy));
+  const { move } = at(moving, 0);
+  await Promise.all([
+    close(
+      admin,
+      move.source,
+      moving.map(({ source }) => source),
+      move.epoch,
+    ),
+    close(
+      admin,
+      move.target,
+      moving.map(({ target }) => target),
+      move.epoch,
+    ),
+  ]);
+  // A member that restarts before the last release loses its snapshot, so nothing that it sends counts.
+  await Promise.all(moving.map(({ source, move }) => source.enter('released', move)));
+  const kept = await Promise.all(copies.map(copyChanges));
+  for (const [index, { target, move }] of moving.entries())
+    await target.enter('adopted', move, kept[index]);
+  return sum(copies.map(({ rows }) => rows.length));
+}
+
+type Moving = Share & { readonly source: GroupOperator };
+
+/** `rows` are those of the source's snapshot, and `copied` is what the target has got for them. */
+type Copy = Moving & Readonly<Record<'rows' | 'copied', readonly Row[]>>;
+
+async function copy(share: Moving): Promise<Copy> {
+  const { source, target, move, conversion } = share;
   await target.enter('receiving', move);
   await source.enter('copying', move);
-  const { rows } = await source.read(3 * epoch);
+  const { rows } = await source.read(3 * move.epoch);
   const copied = conversion?.convert(rows, move) ?? rows;
-  await target.stage(epoch, copied);
+  await target.stage(move.epoch, copied);
+  return { ...share, rows, copied };
+}
 
-  await source.enter('released', move);
+/** Resolves with the tables that the adoption leaves alone. */
+async function copyChanges({ source, target, move, conversion, rows, copied }: Copy) {
+  const { epoch } = move;
   const [gained, lost] = await Promise.all([
     source.read(3 * epoch + 1),
     source.read(3 * epoch + 2),
@@ -42,8 +103,27 @@ export async function transfer(
     target.stage(epoch, latest ? without(latest, copied) : gained.rows),
     target.stage(epoch, latest ? without(copied, latest) : lost.rows, true),
   ]);
-  await target.enter('adopted', move, conversion?.kept(latest ?? []));
-  return rows.length;
+  return conversion?.kept(latest ?? []);
+}
+
+/**
+ * Closes a group that moves as a whole, and resolves once no strict message is in flight within it.
+ * Rejects with `Refusal` if those go on, because every further attempt would pause the service again.
+ */
+export async function close(
+  admin: Admin,
+  group: number,
+  operators: readonly GroupOperator[],
+  epoch: number,
+): Promise<void> {
+  await Promise.all(operators.map((each) => each.turn(epoch, 'closed')));
+  const beganMs = admin.now();
+  await Promise.all(operators.map((each) => each.drain(drainMs))).catch((thrown) => {
+    if (admin.now() - beganMs < drainMs / 2) throw thrown;
+    throw new Refusal(
+      `the messages between the nodes of ${groupName(group)} do not come to an end. A node is down, or the roles send without any request or timer`,
+    );
+  });
 }
 
 /** A group that has seen a later move ignores this. */
@@ -60,23 +140,26 @@ export async function adoptInitialState(
 }
 
 /** Completes a move whose target has adopted, and cancels any other. Anybody may do this at any time. */
-export async function conclude(admin: Admin, catalog: Catalog, move: Move): Promise<void> {
-  const { source, target } = await partiesOf(admin, catalog, move);
+export async function conclude(admin: Admin, shares: readonly Share[]): Promise<void> {
+  const { target, move } = at(shares, 0);
   const outcome = await target.order('cancelled', move);
   if (outcome.epoch !== move.epoch) return;
   if (outcome.phase === 'adopted') {
     await admin.change('commit', move.epoch);
-    await source?.order('dropped', move);
-  } else await source?.order('cancelled', move);
+    await open(shares, 'target');
+    await Promise.all(shares.map(({ source, move }) => source?.order('dropped', move)));
+  } else await resumeSource(shares);
   await admin.change('finish', move.epoch);
 }
 
-async function partiesOf(admin: Admin, catalog: Catalog, { source, target, lo }: Move) {
-  const operatorOf = (id: number) => admin.operatorOf(groupIn(catalog, id), lo);
-  return {
-    source: source === NOBODY ? null : await operatorOf(source),
-    target: await operatorOf(target),
-  };
+/** The target must be unable to adopt. */
+export async function resumeSource(shares: readonly Share[]): Promise<void> {
+  await Promise.all(shares.map(({ source, move }) => source?.order('cancelled', move)));
+  await open(shares, 'source');
+}
+
+export async function open(shares: readonly Share[], side: 'source' | 'target'): Promise<void> {
+  await Promise.all(shares.map((share) => share[side]?.turn(share.move.epoch, 'open')));
 }
 
 /** The directory cannot be read between its own release and adoption. This cancels such a move. */

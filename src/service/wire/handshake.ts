@@ -28,6 +28,8 @@ export const TAG = {
   echo: 8,
   mark: 10,
   awake: 11,
+  flush: 12,
+  flushed: 13,
 } as const;
 /** A message on the channel with index n has the tag `CHANNEL_0 + n`. */
 export const CHANNEL_0 = 16;

@@ -32,3 +32,6 @@ export function redialDelayMs(limits: WireLimits, attempts: number, prng: Prng):
   const longest = Math.min(limits.redialMaxMs, limits.redialMs * 2 ** Math.min(attempts, 20));
   return longest / 2 + prng.below(Math.max(1, Math.ceil(longest / 2)));
 }
+
+/** A move waits for this long until the messages within a group are finished, and is then cancelled. */
+export const drainMs = 10_000;

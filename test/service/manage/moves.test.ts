@@ -311,7 +311,7 @@ channel note(c: client, id: int): front -> back
 channel known(c: client, id: int, n: int): back -> front
 channel told(id: int, n: int): front -> client`;
 
-test('a program with two replicated roles moves one after the other', soak, async () => {
+test('a program with two replicated roles moves as a whole', soak, async () => {
   const target = await compiled(pipeline);
   const deployment = new MemoryDeployment(target);
   await deployment.play(async () => {
@@ -427,11 +427,6 @@ for (const seed of [1, 2, 3]) {
     },
   );
 }
-
-test('a role without a log cannot move if it relies on its channels', async () => {
-  const reliable = voters.replace('client -> voter', 'client -> voter reliable');
-  await expect(compiled(reliable)).rejects.toThrow('the flags of `peek` forbid');
-});
 
 test(
   'two-phase commit changes the log of its coordinator between transactions and within them',

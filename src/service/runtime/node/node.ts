@@ -30,6 +30,7 @@ import {
   type TopologyNode,
 } from '../../../engine/exec/topology.ts';
 import type { Fact } from '../../../engine/exec/value.ts';
+import { isDrainChannel } from '../../../language/ir/buckets.ts';
 import { isFaultChannel } from '../../../language/ir/rejection.ts';
 import { programCodecs } from '../../wire/program-codecs.ts';
 import type { Probe, Reply, Signal } from '../../wire/signals.ts';
@@ -45,6 +46,7 @@ import { Link } from '../transport/link.ts';
 import { Admission } from './admission.ts';
 import { BatchSizer } from './batch-sizer.ts';
 import { type Batching, Dispatcher } from './dispatcher.ts';
+import { Drain } from './drain.ts';
 import { Hibernation, hasSlowTimers, mayHibernate } from './hibernation.ts';
 import { MemberLease } from './member-lease.ts';
 import { Membership, type VolumeStore } from './membership.ts';
@@ -142,6 +144,8 @@ export class Node {
   readonly #markers = new Queue<Marker>();
   readonly #lease: MemberLease;
   readonly #waves: Waves;
+  /** Null unless a move must wait for the messages within this group. */
+  readonly #drain: Drain | null;
   readonly #admission: Admission;
   readonly #sizer: BatchSizer;
   readonly #sharesMember: boolean;
@@ -201,8 +205,13 @@ export class Node {
       },
     });
     const codecs = programCodecs(topology);
-    const onMessage = (channel: string, fact: Fact): void =>
-      this.#enqueue({ kind: 'message', channel, fact });
+    const drains = topology.program.channels.filter(isDrainChannel).map(({ name }) => name);
+    this.#drain = drains.length === 0 ? null : this.#newDrain();
+    const onMessage = (channel: string, fact: Fact): void => {
+      const input = { kind: 'message', channel, fact } as const;
+      if (this.#drain === null || !drains.includes(channel)) this.#enqueue(input);
+      else this.#drain.await(this.#membership.self.life, () => this.#enqueue(input));
+    };
     this.#inbound = new InboundConnections({
       ...options,
       codecs,
@@ -392,6 +401,14 @@ export class Node {
     onChange();
   }
 
+  #newDrain(): Drain {
+    return new Drain({
+      ...this.#options,
+      send: ({ index }, flush) => this.#links[index]?.signal(flush),
+      afterInputs: (call) => this.#afterInputs(call),
+    });
+  }
+
   #linkTo(identity: TopologyNode): Link {
     const { role, member, part } = this.#options.identity;
     const membership = this.#membership;
@@ -413,6 +430,7 @@ export class Node {
       },
       onReply: (reply) => {
         if (reply.kind === 'echo') this.#waves.handleEcho(identity, reply);
+        else if (reply.kind === 'flushed') this.#drain?.handleFlushed(identity, reply);
         else {
           this.#lease.handlePong(identity.index);
           this.#waves.handlePong(identity);
@@ -433,14 +451,23 @@ export class Node {
       if (isRunning) reply({ kind: 'pong' });
       return;
     }
+    if (signal.kind === 'flush') {
+      this.#drain?.handleFlush(signal, (wasActive) =>
+        reply({ ...signal, kind: 'flushed', wasActive }),
+      );
+      return;
+    }
     if (!this.#lease.isPaused) reply({ kind: 'pong' });
     this.#probe(signal, (hasReplied) => reply({ ...signal, kind: 'echo', hasReplied }));
   }
 
   /** Passes a probe on behind the messages that the inputs received so far will cause. */
   #probe(probe: Probe, onDone: OnWaveDone): void {
-    const inputs = this.#inbox.taken + this.#inbox.size;
-    this.#markers.push({ inputs, call: () => this.#waves.handleProbe(probe, onDone) });
+    this.#afterInputs(() => this.#waves.handleProbe(probe, onDone));
+  }
+
+  #afterInputs(call: () => void): void {
+    this.#markers.push({ inputs: this.#inbox.taken + this.#inbox.size, call });
     this.#schedule();
   }
 
@@ -510,6 +537,7 @@ export class Node {
 
   #count(batch: readonly NodeInput[]): void {
     this.#counters.batches += 1;
+    this.#drain?.count(batch);
     for (const { kind } of batch) if (kind === 'timer') this.#counters.timers += 1;
     const { fromClients } = this.#counters;
     if (fromClients > this.#requestsSeen) this.#hibernation?.noteActivity();

@@ -103,7 +103,7 @@ export class Waves {
   }
 }
 
-function compareWaves(a: WaveId, b: WaveId): number {
+export function compareWaves(a: WaveId, b: WaveId): number {
   return a.life - b.life || a.number - b.number;
 }
 

@@ -1,0 +1,129 @@
+/**
+ * Keeps the promises of channels while their roles move (ADR 64).
+ *
+ * A move drops what reaches a role between its release and its adoption. A group with several members
+ * therefore closes to outside inputs, finishes the messages within it, and moves as a whole.
+ */
+
+import { at } from '../../base/assert.ts';
+import { drainChannelName, isStrict, type MovableRole, OPERATOR } from '../ir/buckets.ts';
+import {
+  binary,
+  call,
+  holds,
+  is,
+  lacks,
+  next,
+  now,
+  send,
+  unreliable,
+  variables,
+} from '../ir/build.ts';
+import type { Clause } from '../ir/clause.ts';
+import { int, variable, WILDCARD } from '../ir/expression.ts';
+import type { Channel } from '../ir/program.ts';
+import { isExternal, outboundChannels } from '../ir/schema.ts';
+import { type Column, INT } from '../ir/type.ts';
+import type { Expansion, Instance } from './expansion.ts';
+import { boxLattices, divertSends, unboxLattices } from './messages.ts';
+import { addressedColumns, namesOf } from './rows.ts';
+
+export interface Closing {
+  /** `()`: the role takes no input, except on the strict channels within its group. */
+  readonly closed: string;
+  readonly channels: Pick<MovableRole['channels'], 'turn' | 'drain'>;
+  /** The reply to `turn`, which promises that the change will last. */
+  readonly acknowledgement: string;
+}
+
+const [o, id, n, m] = [variable('o'), variable('id'), variable('n'), variable('m')];
+
+/** The move `e` closes a role with the turn `2e`, and opens it with `2e + 1`. The highest turn counts. */
+export function addClosing(expansion: Expansion, role: string, handover: Instance): Closing {
+  const columns = [{ name: 'n', type: INT }];
+  const { request: turn, reply } = addQuestion(expansion, role, 'turnGate', columns);
+  const latest = expansion.addRelation(role, 'gate_turn', columns);
+  const closed = expansion.addRelation(role, 'gate_closed', []);
+  expansion.change(role, ({ relations, initial }) => ({
+    relations: relations.map((each) => (each.name === latest ? { ...each, durable: true } : each)),
+    initial: [...initial, { relation: latest, args: [int(1)] }],
+  }));
+  const isAt = holds(latest, [m]);
+  expansion.addClauses(role, [
+    next(latest, [call('max', n, m)], [holds(turn, [WILDCARD, WILDCARD, n]), isAt]),
+    next(latest, [m], [isAt, lacks(turn, [WILDCARD, WILDCARD, WILDCARD])]),
+    now(closed, [], [isAt, is(binary(binary(m, '%', int(2)), '==', int(0)))]),
+    now(handover('foreign'), [], [holds(handover('routed'), [WILDCARD]), holds(closed, [])]),
+  ]);
+  const { program } = expansion;
+  const drains = outboundChannels(program, role).some(
+    (each) => isStrict(each) && !isExternal(program, each.to),
+  );
+  const drain = drains && { drain: addQuestion(expansion, role, drainChannelName, []).request };
+  return { closed, channels: { turn, ...drain }, acknowledgement: reply };
+}
+
+/** Declares a request of the operator, which the role answers with the request's id. */
+function addQuestion(expansion: Expansion, role: string, hint: string, more: readonly Column[]) {
+  const [request, reply] = [expansion.claim(hint), expansion.claim(`${hint}Done`)];
+  const ofId = { name: 'id', type: INT };
+  const columns = [{ name: 'o', type: { kind: 'id', role: OPERATOR } } as const, ofId, ...more];
+  const { program } = expansion;
+  const channels = [
+    ...program.channels,
+    unreliable(request, columns, { from: OPERATOR, to: role }),
+    unreliable(reply, [ofId], { from: role, to: OPERATOR }),
+  ];
+  expansion.program = { ...program, channels };
+  expansion.addClauses(role, [send(reply, o, [id], [holds(request, variables(namesOf(columns)))])]);
+  return { request, reply };
+}
+
+/** Returns the relation `()` that holds while the role's facts are not its own doing. */
+export function addSilence(
+  expansion: Expansion,
+  role: string,
+  handover: Instance,
+  closing: Closing | null,
+): string {
+  const silent = expansion.addRelation(role, 'gate_silent', []);
+  // The roles of a first group talk to each other before they own anything, and are never closed.
+  const isMoving = closing === null ? [] : [holds(closing.closed, [])];
+  expansion.addClauses(role, [
+    next(silent, [], [holds(handover('takesOver'), [WILDCARD, WILDCARD, WILDCARD])]),
+    now(silent, [], [...isMoving, lacks(handover('isOwner'), [])]),
+  ]);
+  return silent;
+}
+
+/**
+ * A clause without an event sends when its body becomes true, so it would repeat its messages when its
+ * facts arrive. This mutes each message that holds while `silent` does, until it ceases to hold.
+ */
+export function muteWhile(
+  expansion: Expansion,
+  role: string,
+  channel: Channel,
+  isSelected: (clause: Clause) => boolean,
+  silent: string,
+): void {
+  const { name } = channel;
+  const selected = (): readonly Clause[] =>
+    expansion.role(role).clauses.filter((each) => each.head.relation === name && isSelected(each));
+  if (selected().length === 0) return;
+  const columns = addressedColumns({ columns: boxLattices(expansion, role, channel) }, channel.to);
+  const message = variables(namesOf(columns));
+  for (const clause of selected()) {
+    const due = expansion.addStandIn(role, 'onState', name, columns);
+    const muted = expansion.addRelation(role, `muted_${name}`, columns);
+    divertSends(expansion, role, name, due, (each) => each === clause);
+    const isDue = holds(due, message);
+    const clauses = [
+      now(muted, message, [holds(silent, []), isDue]),
+      next(muted, message, [holds(muted, message), isDue]),
+      send(name, at(message, 0), message.slice(1), [isDue, lacks(muted, message)]),
+    ];
+    expansion.addClauses(role, clauses, clause.id);
+  }
+  unboxLattices(expansion, role, channel);
+}

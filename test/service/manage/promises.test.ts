@@ -1,0 +1,179 @@
+/** A move keeps what the flags of a channel promise, also for roles without a log. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import type { MovableRole } from '../../../src/language/ir/buckets.ts';
+import { activeGroups } from '../../../src/service/manage/admin.ts';
+import { planRestoration, restore, takeBackup } from '../../../src/service/manage/backup.ts';
+import { type Target, withGroups } from '../../../src/service/manage/release.ts';
+import { root } from '../../support/files.ts';
+import { type Change, mutated } from '../../support/log-mutants.ts';
+import { soak, soakUnless } from '../../support/tiers.ts';
+import { MemoryDeployment } from './support/memory-deployment.ts';
+import { counters, repeat, TicketChecker, unreplicated } from './support/programs.ts';
+
+const exactlyOnce = readFileSync(join(root, 'test/cases/moves/exactly-once.ir'), 'utf8');
+
+async function replaceGroup(deployment: MemoryDeployment, target: Target): Promise<void> {
+  const groups = activeGroups((await deployment.admin.read()).catalog);
+  await deployment.apply(target, { replace: groups.map(({ id }) => `g${id}`) });
+}
+
+/** Replaces the group twice under load, while controllers die. Rejects if a promise is broken. */
+async function audit(target: Target, seed: number): Promise<void> {
+  const deployment = new MemoryDeployment(target, seed);
+  const { admin, prng } = deployment;
+  await deployment.play(async (killFirst) => {
+    const client = await deployment.client();
+    const tickets: unknown[] = [];
+    const take = async () => tickets.push(await client.call('take', {}, { timeoutMs: 30_000 }));
+    let noted = 0;
+    const loads = [repeat(4, take), repeat(1, () => client.call('note', { n: ++noted }))];
+    let [kill, killsLeft] = [killFirst, 4];
+    const faults = repeat(1, async () => {
+      await admin.pause(prng.below(200));
+      if ((await admin.read()).move === null || killsLeft-- <= 0) return;
+      kill();
+      kill = deployment.startController();
+    });
+    await replaceGroup(deployment, target);
+    await replaceGroup(deployment, target);
+    await Promise.all([...loads, faults].map((each) => each.stop()));
+
+    const copies = tickets.length;
+    expect(copies).toBeGreaterThan(20);
+    expect(tickets).toEqual(expect.arrayContaining(tickets.map((_, n) => ({ n: n + 1 }))));
+    await admin.pause(100);
+    expect(await client.call('readNotes', {})).toEqual({ latest: noted, misplaced: 0 });
+    for (const member of [0, 1]) {
+      expect(await client.call('audit', {}, { member })).toEqual({
+        hellos: 1,
+        copies,
+        misplaced: 0,
+      });
+    }
+  });
+}
+
+for (const seed of [1, 2, 3, 4, 5, 6]) {
+  test(
+    `no message is lost, repeated or overtaken (seed ${seed})`,
+    soakUnless(seed === 1),
+    async () => {
+      await audit(await unreplicated(exactlyOnce), seed);
+    },
+  );
+}
+
+function withRoles(target: Target, change: (role: MovableRole) => MovableRole): Target {
+  return { ...target, release: { ...target.release, roles: target.release.roles.map(change) } };
+}
+
+test('a move that does not wait for the messages in flight loses some', soak, async () => {
+  const hasty = withRoles(await unreplicated(exactlyOnce), (role) => {
+    const { drain: _, ...channels } = role.channels;
+    return { ...role, channels };
+  });
+  await expect(audit(hasty, 1)).rejects.toThrow('take got no reply');
+});
+
+test.for<[string, Change]>([
+  ['a role that repeats the messages of its facts', [', !muted_copy(to, n)', '']],
+  ['a role that stays open', ['gate_turn2(m), m % 2 == 0', 'gate_turn2(m), m < 0']],
+])('%s is found', soak, async ([, change]) => {
+  const target = await unreplicated(exactlyOnce);
+  const { text } = mutated({ name: 'release', text: target.release.text }, [change]);
+  await expect(audit({ ...target, release: { ...target.release, text } }, 1)).rejects.toThrow(
+    /^expected|do not come to an end/,
+  );
+});
+
+test('a restored service goes on with the promises of its channels', soak, async () => {
+  const deployment = new MemoryDeployment(await unreplicated(exactlyOnce));
+  const { admin } = deployment;
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    await client.call('take', {});
+    await admin.pause(100);
+    const backup = await takeBackup(admin);
+    await client.call('take', {});
+    await restore(admin, await planRestoration(admin, backup, null));
+    expect(await client.call('take', {})).toEqual({ n: 2 });
+    await admin.pause(100);
+    expect(await client.call('audit', {})).toMatchObject({ hellos: 1, copies: 2 });
+  });
+});
+
+test('a service whose messages never end is refused, and goes on serving', soak, async () => {
+  const endless = exactlyOnce.replace('left - 1) :~ asked', 'left) :~ asked');
+  const target = await unreplicated(endless);
+  const deployment = new MemoryDeployment(target);
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    await client.call('take', {}, { timeoutMs: 100 }).catch(() => null);
+    await expect(replaceGroup(deployment, target)).rejects.toThrow('g2 do not come to an end');
+    await client.call('note', { n: 1 });
+    expect(await client.call('readNotes', {})).toEqual({ latest: 1, misplaced: 0 });
+  });
+});
+
+test('a role with reliable requests grows by groups, and executes each once', async () => {
+  const one = await unreplicated(counters.replace('counters once', 'counters reliable'));
+  const deployment = new MemoryDeployment(one);
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    const checker = new TicketChecker();
+    const load = repeat(8, () => checker.take(client, deployment.prng.below(40)));
+    await deployment.apply(withGroups(one, 3));
+    await load.stop();
+    expect(checker.problems()).toEqual([]);
+    expect(checker.answered).toBeGreaterThan(100);
+  });
+});
+
+test('a broken connection does not repeat a request that forbids it', async () => {
+  const deployment = new MemoryDeployment(
+    await unreplicated(counters.replace('counters once', 'counters lossy')),
+  );
+  const { network, admin } = deployment;
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    const breaks = repeat(1, () => admin.pause(3).then(() => network.breakConnection()));
+    const calls = 200;
+    for (let k = 0; k < calls; k++)
+      await client.call('take', { k }, { timeoutMs: 500 }).catch(() => null);
+    await breaks.stop();
+    const totals = (await takeBackup(admin)).rows.flat().map(([, [, n]]) => n);
+    expect(new Set(totals)).toEqual(new Set([1]));
+  });
+});
+
+const echo = `role client external
+role echo sequential {
+  pong@c(id, x + 1) :~ ping(c, id, x)
+}
+channel ping(c: client, id: int, x: int): client -> echo
+channel pong(id: int, x: int): echo -> client`;
+
+test('a sequential role without state changes to another version', async () => {
+  const deployment = new MemoryDeployment(await unreplicated(echo));
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    expect(await client.call('ping', { x: 1 })).toEqual({ x: 2 });
+    await deployment.apply(await unreplicated(echo.replace('x + 1', 'x + 2')));
+    expect(await client.call('ping', { x: 1 })).toEqual({ x: 3 });
+  });
+});
+
+test.for([
+  ['counters sequential', 'counters parts 2 sequential', 'divides its keys by hand'],
+  [
+    'channel ticket',
+    'channel reset(): client -> counters reliable\nchannel ticket',
+    'add a column',
+  ],
+] as const)('a role that no move can serve is refused: %s', async ([from, to, reason]) => {
+  const text = counters.replace(from, to).replace('once', to.includes('parts') ? 'by (k)' : '');
+  await expect(unreplicated(text)).rejects.toThrow(reason);
+});
