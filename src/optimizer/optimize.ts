@@ -108,6 +108,8 @@ import {
 export interface OptimizeRequest {
   /** The program's text, which includes the files that it imports (see `linkImports`). */
   readonly source: Source;
+  /** Links the files that a program without a log needs for buckets. The optimizer itself reads none. */
+  readonly withMoveTemplates?: (program: Checked) => Checked;
   /** Values that override the program's parameters. */
   readonly set?: Readonly<Record<string, number>>;
   readonly objective: Objective;
@@ -178,14 +180,15 @@ export interface Optimized {
 export async function optimize(
   given: OptimizeRequest,
 ): Promise<Result<Optimized, readonly Diagnostic[]>> {
-  const request = acrossZones(given);
-  report(request, 'load', request.source.name);
-  const loaded = loadProgram(request.source, { set: request.set ?? {} });
+  report(given, 'load', given.source.name);
+  const loaded = loadProgram(given.source, { set: given.set ?? {} });
   if (loaded.kind === 'err') return loaded;
-  const base = loaded.value.program;
+  const checked = (!allowsFixed(given) && given.withMoveTemplates?.(loaded.value)) || loaded.value;
+  const request = acrossZones({ ...given, source: checked.source });
+  const base = checked.program;
   const { cores } = request;
   const zones = request.zones?.count ?? 1;
-  const zoneShortage = findZoneShortage(loaded.value, zones);
+  const zoneShortage = findZoneShortage(checked, zones);
   if (zoneShortage !== null) return err([zoneShortage]);
   const layout = { cores: cores ?? 1, zones };
   const machines = cores === undefined ? request.machinesMax : machineLimit(base, request, layout);
@@ -196,10 +199,10 @@ export async function optimize(
   const solver = createSolver();
   void solver.warm();
   try {
-    const laws = await checkLaws(loaded.value, solver, request.functions, request.signal);
+    const laws = await checkLaws(checked, solver, request.functions, request.signal);
     if (hasErrors(laws)) return err(laws);
     report(request, 'measure', `${base.name} as written`);
-    const input = await measuredVariants(loaded.value, { ...layout, machines }, request, solver);
+    const input = await measuredVariants(checked, { ...layout, machines }, request, solver);
     if (input.kind === 'err') return input;
     const inCores = { ...request, machinesMax: machines && machines * layout.cores };
     return await bestCheckedPlan(input.value, inCores, solver);
@@ -231,7 +234,7 @@ export function savesMachines(request: Omit<OptimizeRequest, 'source'>): boolean
   return isLimited || objective === 'machines' || objective === 'dollars';
 }
 
-export function allowsFixed({ fixed, routeClients }: Omit<OptimizeRequest, 'source'>): boolean {
+function allowsFixed({ fixed, routeClients }: Omit<OptimizeRequest, 'source'>): boolean {
   return fixed === true || routeClients === true;
 }
 

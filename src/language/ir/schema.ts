@@ -90,6 +90,13 @@ export function inboundChannels({ channels }: Program, role: string): readonly C
   return channelsTo(channels).get(role) ?? [];
 }
 
+/** Returns the channels between nodes. */
+export function innerChannels(program: Program): readonly Channel[] {
+  return program.channels.filter(
+    ({ from, to }) => ![from, to].some((end) => isExternal(program, end)),
+  );
+}
+
 /** Returns the channels that the role may send on: its own and those of its base role. */
 export function outboundChannels(program: Program, role: string): readonly Channel[] {
   const { channels } = program;

@@ -231,8 +231,8 @@ export class Buckets {
     const role = expansion.role(this.#role);
     const events = new Set(eventRelations(expansion.program, role));
     // A reply that waits for the disk follows its event by one tick. A guard would cost it the fast path.
-    const { written, keys } = this.#options;
-    if (written.log === undefined) for (const name of echoesOf(role, events)) events.add(name);
+    const { isByMember, keys } = this.#options;
+    if (isByMember) for (const name of echoesOf(role, events)) events.add(name);
     const isOnState = (clause: Clause): boolean =>
       clause.kind === 'send' && !isEventClause(clause, events);
     const strict = outboundChannels(expansion.program, this.#role).filter(isStrict);

@@ -2,14 +2,14 @@
 
 import { sum } from '../../base/collections.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import { bucketCount } from '../ir/buckets.ts';
+import { bucketCount, isStrict } from '../ir/buckets.ts';
 import { type Design, designOf } from '../ir/design.ts';
 import type { Program, Role } from '../ir/program.ts';
-import { isReplicated } from '../ir/schema.ts';
+import { innerChannels, isReplicated } from '../ir/schema.ts';
 import { membersOf } from '../ir/size.ts';
 import type { Bucketing } from './buckets.ts';
 import { namesOf } from './rows.ts';
-import { movedWithoutLog, strictWithin, whyImmovable } from './unreplicated.ts';
+import { movedWithoutLog, whyImmovable } from './unreplicated.ts';
 
 const builtinsOfBuckets = ['contains', 'hash', 'ordinal', 'single', 'size', 'slice', 'str'];
 
@@ -59,7 +59,7 @@ function divideBuckets(written: Program, design: Design): ReadonlyMap<string, Bu
   const others = namesOf(roles.filter((role) => !shares(role))).toSorted();
   const shared = bucketCount - sum(others.map((name) => membersOf(written, name)));
   const members = sum(roles.map(({ name }) => membersOf(written, name)));
-  const movesAsWhole = members > 1 || strictWithin(written).length > 0;
+  const movesAsWhole = members > 1 || innerChannels(written).some(isStrict);
   const buckets = new Map<string, Bucketing>();
   let lo = 0;
   const names = [...sharing, ...others];

@@ -14,10 +14,11 @@ import type { Clause } from '../ir/clause.ts';
 import type { ServiceDesign } from '../ir/design.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
 import { int, variable, variablesOf, WILDCARD } from '../ir/expression.ts';
-import type { Channel, Program, Role } from '../ir/program.ts';
+import type { Program, Role } from '../ir/program.ts';
 import {
   channelNamed,
   inboundChannels,
+  innerChannels,
   isExternal,
   onceChannels,
   outboundChannels,
@@ -86,13 +87,6 @@ export function whyImmovable(program: Program, role: Role): string | null {
     : `a move could not hand a message on \`${anonymous.name}\` back; add a column of the type \`${anonymous.from}\``;
 }
 
-/** Returns the strict channels between nodes. */
-export function strictWithin(program: Program): readonly Channel[] {
-  return program.channels.filter(
-    (each) => isStrict(each) && !isExternal(program, each.from) && !isExternal(program, each.to),
-  );
-}
-
 /** Returns why a design needs a log that the role lacks, or null if it does not. */
 export function whyNotWithoutLog(
   written: Program,
@@ -102,7 +96,7 @@ export function whyNotWithoutLog(
   if (isBatched) return `\`${role.name}\` has no log that could order batches`;
   if (keys === null) return null;
   if (membersOf(written, role.name) > 1) return `\`${role.name}\` has several members`;
-  const inner = strictWithin(written).find(({ from, to }) => [from, to].includes(role.name));
+  const inner = innerChannels(written).find(isStrict);
   if (inner !== undefined)
     return `\`${inner.name}\` has flags, so \`${role.name}\` moves as a whole`;
   // The written role loses all its volatile facts at once, and groups crash one at a time.

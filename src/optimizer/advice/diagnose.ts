@@ -87,16 +87,15 @@ function addedObstacle(checked: Checked | Designed, role: Role): Omit<Cause, 'ru
   const hasBuckets = 'movable' in checked && checked.movable.some((each) => each.name === name);
   const span = roleSpan({ ...checked, spans }, role);
   const hasOthers = written.roles.some((each) => each !== role && !each.external);
-  const remedy = hasBuckets && hasOthers ? '; --fixed allows several' : '';
+  const remedy = hasBuckets && hasOthers ? '; --fixed allows groups, each with its own log' : '';
   if (log !== undefined) {
     const reason = `the replicas of \`${name}\` execute all commands in the order of one log`;
     return { span, reason: reason + remedy };
   }
   if (request !== undefined) {
-    const why =
-      hasOthers || !hasBuckets
-        ? 'they need buckets, and no other role'
-        : '`trace --declined` says why it has none';
+    let why = '`trace --declined` says why it has none';
+    if (hasOthers) why = 'beside other roles, those need a log and --fixed';
+    else if (!hasBuckets) why = 'without buckets, those need a log';
     return {
       span: defined(spans.channel(request.name), 'source channels have a span'),
       reason: `\`${request.name}\` is \`once\`, so only groups can partition the role; ${why}`,

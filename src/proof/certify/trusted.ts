@@ -81,17 +81,14 @@ export function trustedParts(
   { written, library }: Checked,
   logs: readonly LogStatus[],
 ): readonly string[] {
-  const hasSessions = written.channels.some(({ flags }) => flags.once);
-  if (!isReplicated(written)) {
-    const parts = [
-      ...(hasSessions ? ['the sessions'] : []),
-      ...(library.templates.has('handover') ? ['the moves of keys'] : []),
-    ];
-    return parts.length === 0 ? [] : [`${parts.join(' and ')} are correct (trusted, not proved)`];
-  }
-  const templates = `the replica${hasSessions ? ', the sessions' : ''} and the moves of keys`;
+  const templates = [
+    ...(isReplicated(written) ? ['the replica'] : []),
+    ...(written.channels.some(({ flags }) => flags.once) ? ['the sessions'] : []),
+    ...(library.templates.has('handover') ? ['the moves of keys'] : []),
+  ];
+  const listed = new Intl.ListFormat('en-GB').format(templates);
   return [
-    `${templates} are correct (trusted, not proved)`,
+    ...(listed === '' ? [] : [`${listed} are correct (trusted, not proved)`]),
     ...logs.map(({ name, proof }) =>
       proof === 'none'
         ? `the log ${name} keeps its contract (not proved)`

@@ -186,7 +186,7 @@ export class Router implements Connections {
     this.#updateProblem();
   }
 
-  /** A caller repeats the other requests itself, if it may. */
+  /** A request that cannot be sent stays here only if its caller would not repeat it. */
   #sendRedirected(): void {
     for (const [client, sent] of this.#redirected) {
       const isOver =

@@ -22,6 +22,8 @@ export interface Release extends GroupInterface {
   readonly processes: number;
   /** True if the replicas of further groups would run on the same hosts. */
   readonly sharesHosts: boolean;
+  /** The lossy channels between its written roles. A move drops what is in flight on them. */
+  readonly lossyWithin: readonly string[];
   /** A text such as `batched paxos`, or `noLog`. */
   readonly log: string;
   readonly tolerates: number;

@@ -16,7 +16,6 @@ import { channelNamed } from '../../language/ir/schema.ts';
 import { groupName } from '../client/catalog.ts';
 import { Directory } from '../client/directory.ts';
 import { Router } from '../client/router.ts';
-import { planChange, submitChange } from '../manage/change.ts';
 import { type Target, withGroups } from '../manage/release.ts';
 import { VirtualPlatform } from './virtual-platform.ts';
 
@@ -121,11 +120,11 @@ function mustAnswer(program: Program): boolean {
 }
 
 /** With keys, one more group splits the buckets anew, so that groups merge their sessions too. */
-async function replaceGroups({ admin }: VirtualPlatform, plan: Target): Promise<void> {
-  const { catalog } = await admin.read();
+async function replaceGroups(platform: VirtualPlatform, plan: Target): Promise<void> {
+  const { catalog } = await platform.admin.read();
   const replace = catalog.groups.map(({ id }) => groupName(id));
   const target = withGroups(plan, plan.release.keys === null ? 1 : plan.groups + 1);
-  await submitChange(admin, await planChange(admin, { target, mapping: null, replace }));
+  await platform.submit(target, { replace });
 }
 
 /** The clients of the simulator, behind the router that applications use. */

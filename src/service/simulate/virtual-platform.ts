@@ -99,9 +99,15 @@ export class VirtualPlatform extends Platform {
 
   /** Does what `optimize apply` does, and resolves with its notes about the state. */
   async apply(target: Target, request: Partial<ChangeRequest> = {}): Promise<readonly string[]> {
+    const notes = await this.submit(target, request);
+    await this.settled();
+    return notes;
+  }
+
+  /** Like `apply`, but does not wait for the controller. */
+  async submit(target: Target, request: Partial<ChangeRequest>): Promise<readonly string[]> {
     const change = await planChange(this.admin, { target, mapping: null, replace: [], ...request });
     if (!(await submitChange(this.admin, change))) throw new Error('another change came first');
-    await this.settled();
     return change.notes;
   }
 

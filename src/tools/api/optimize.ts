@@ -2,13 +2,7 @@
 
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { ok, type Result } from '../../base/result.ts';
-import { loadProgram } from '../../language/syntax/load.ts';
-import {
-  allowsFixed,
-  type Optimized,
-  type OptimizeRequest,
-  optimize,
-} from '../../optimizer/optimize.ts';
+import { type Optimized, type OptimizeRequest, optimize } from '../../optimizer/optimize.ts';
 import { directoryFor } from './directory.ts';
 import { withMoveTemplates } from './templates.ts';
 
@@ -16,10 +10,7 @@ import { withMoveTemplates } from './templates.ts';
 export async function optimizeWithDirectory(
   request: OptimizeRequest,
 ): Promise<Result<Optimized, readonly Diagnostic[]>> {
-  const loaded = loadProgram(request.source, { set: request.set ?? {} });
-  if (loaded.kind === 'err') return loaded;
-  const { source } = allowsFixed(request) ? loaded.value : withMoveTemplates(loaded.value);
-  const result = await optimize({ ...request, source });
+  const result = await optimize({ ...request, withMoveTemplates });
   if (result.kind === 'err' || !result.value.hasBuckets) return result;
   const { document } = result.value;
   return ok({ ...result.value, document: { ...document, directory: directoryFor(document).text } });

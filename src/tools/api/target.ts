@@ -3,12 +3,12 @@
 import { at, defined } from '../../base/assert.ts';
 import { sha256 } from '../../base/digest.ts';
 import { clientFacingNodes, wireTopology } from '../../engine/exec/topology.ts';
-import type { MovableRole } from '../../language/ir/buckets.ts';
+import { isStrict, type MovableRole } from '../../language/ir/buckets.ts';
 import { parameterValues, withParameters } from '../../language/ir/constant.ts';
 import { noLog } from '../../language/ir/design.ts';
 import { printProgram } from '../../language/ir/print/program.ts';
 import type { Program } from '../../language/ir/program.ts';
-import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
+import { channelNamed, innerChannels, roleNamed } from '../../language/ir/schema.ts';
 import { idempotentIdMin } from '../../language/ir/sessions.ts';
 import { machinesOf } from '../../language/ir/size.ts';
 import { hasLattice, type SourceTypes } from '../../language/ir/type.ts';
@@ -85,6 +85,9 @@ function releaseOf(texts: Required<Texts>, { text, sharesHosts }: ReleaseOptions
   const roles = base.movable.toSorted((a, b) => a.lo - b.lo);
   const types = withRowTypes(original.types, typed, program, roles);
   const log = written.roles.find((role) => role.log)?.log ?? noLog;
+  // Clients resend what they have sent to the only role with buckets.
+  const between = innerChannels(written).filter(({ from, to }) => from !== to && roles.length > 1);
+  const lossyWithin = between.filter((each) => !isStrict(each));
   const tolerated = (program.display?.tolerated ?? []).map(([, f]) => f);
   return {
     service: describeService(program, types, roles),
@@ -97,6 +100,7 @@ function releaseOf(texts: Required<Texts>, { text, sharesHosts }: ReleaseOptions
     places: clausePlaces(texts),
     processes: machinesOf(program),
     sharesHosts,
+    lossyWithin: lossyWithin.map(({ name }) => name),
     log: `${base.services.length > 0 ? 'batched ' : ''}${log}`,
     tolerates: tolerated.length === 0 ? 0 : Math.min(...tolerated),
     keys: Object.values(base.design)[0]?.keys ?? null,

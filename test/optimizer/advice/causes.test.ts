@@ -102,7 +102,7 @@ test('a role with sessions is explained by its own text, not by the expansion', 
   expect(blocked.map(({ span, reason }) => [text.slice(span.start, span.end), reason])).toEqual([
     [
       'deposit',
-      expect.stringContaining('`deposit` is `once`, so only groups can partition the role'),
+      '`deposit` is `once`, so only groups can partition the role; without buckets, those need a log',
     ],
   ]);
 });

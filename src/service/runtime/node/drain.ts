@@ -9,7 +9,7 @@
 import type { NodeInput } from '../../../engine/exec/node-state.ts';
 import { sendsBetween, type Topology, type TopologyNode } from '../../../engine/exec/topology.ts';
 import { isStrict } from '../../../language/ir/buckets.ts';
-import { isExternal } from '../../../language/ir/schema.ts';
+import { innerChannels } from '../../../language/ir/schema.ts';
 import { drainMs } from '../../wire/limits.ts';
 import type { Flush, Flushed } from '../../wire/signals.ts';
 import type { Clock } from '../../wire/stream.ts';
@@ -51,9 +51,12 @@ export class Drain {
   constructor(options: DrainOptions) {
     const { topology, identity } = options;
     const { program, nodes } = topology;
-    const inner = program.channels.filter((each) => !isExternal(program, each.from));
     this.#options = options;
-    this.#strict = new Set(inner.filter(isStrict).map(({ name }) => name));
+    this.#strict = new Set(
+      innerChannels(program)
+        .filter(isStrict)
+        .map(({ name }) => name),
+    );
     this.#receivers = nodes.filter(
       (to) =>
         to !== identity &&

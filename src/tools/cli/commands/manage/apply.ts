@@ -127,13 +127,12 @@ function printChange(out: Stream, { before, after, found, target, notes }: Chang
       : []),
     ...(other ? [`from ${placementText(other.zones)} to ${placementText(zones)}`] : []),
   ];
-  const hasRoles = target.release.roles.length > 1 && moving > 0;
-  const warning =
-    'messages between roles may be lost. A request then hangs, unless the roles resend';
+  const lossy = moving > 0 ? target.release.lossyWithin : [];
+  const warning = `messages on ${lossy.join(', ')} may be lost. A request then hangs, unless the roles resend or the channels are \`reliable\``;
   printVerdict(
     out,
     ['plan', 'undecided', sentence],
-    { State: notes, Placement: placement, Warning: hasRoles ? [warning] : [] },
+    { State: notes, Placement: placement, Warning: lossy.length > 0 ? [warning] : [] },
     table([head, ...rows]),
   );
 }
