@@ -87,12 +87,18 @@ export function addSilence(
   closing: Closing | null,
 ): string {
   const silent = expansion.addRelation(role, 'gate_silent', []);
-  // The roles of a first group talk to each other before they own anything, and are never closed.
-  const isMoving = closing === null ? [] : [holds(closing.closed, [])];
-  expansion.addClauses(role, [
-    next(silent, [], [holds(handover('takesOver'), [WILDCARD, WILDCARD, WILDCARD])]),
-    now(silent, [], [...isMoving, lacks(handover('isOwner'), [])]),
-  ]);
+  const servesNothing = lacks(handover('isOwner'), []);
+  const adopts = holds(handover('takesOver'), [WILDCARD, WILDCARD, WILDCARD]);
+  // A member without buckets still works for the others at the first start, and in a cancelled move.
+  const whileEmpty =
+    closing === null
+      ? [now(silent, [], [servesNothing])]
+      : [
+          now(silent, [], [holds(closing.closed, []), holds(handover('receiving'), [WILDCARD])]),
+          next(silent, [], [holds(handover('discards'), [WILDCARD, WILDCARD])]),
+          next(silent, [], [holds(silent, []), servesNothing]),
+        ];
+  expansion.addClauses(role, [next(silent, [], [adopts]), ...whileEmpty]);
   return silent;
 }
 

@@ -20,7 +20,7 @@ import { withTarget } from './assignment.ts';
 import {
   adoptInitialState,
   conclude,
-  open,
+  openTarget,
   recoverDirectory,
   resumeSource,
   sharesOf,
@@ -149,7 +149,7 @@ export class Controller {
     if ((await admin.read()).owners.includes(idle.id)) return false;
     // It must never come back and complete the move.
     await this.#platform.remove((id) => id === idle.id);
-    await (side === 'target' ? resumeSource(shares) : open(shares, 'target'));
+    await (side === 'target' ? resumeSource(shares) : openTarget(shares));
     await admin.change('finish', epoch);
     this.#report(`gave up ${groupName(idle.id)}, which has no quorum and no buckets`);
     return true;

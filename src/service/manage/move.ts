@@ -146,20 +146,23 @@ export async function conclude(admin: Admin, shares: readonly Share[]): Promise<
   if (outcome.epoch !== move.epoch) return;
   if (outcome.phase === 'adopted') {
     await admin.change('commit', move.epoch);
-    await open(shares, 'target');
+    await openTarget(shares);
     await Promise.all(shares.map(({ source, move }) => source?.order('dropped', move)));
   } else await resumeSource(shares);
   await admin.change('finish', move.epoch);
 }
 
-/** The target must be unable to adopt. */
+/** The target must be unable to adopt. A member that is down keeps no other one closed. */
 export async function resumeSource(shares: readonly Share[]): Promise<void> {
-  await Promise.all(shares.map(({ source, move }) => source?.order('cancelled', move)));
-  await open(shares, 'source');
+  const resumed = shares.map(async ({ source, move }) => {
+    await source?.order('cancelled', move);
+    await source?.turn(move.epoch, 'open');
+  });
+  await Promise.all(resumed);
 }
 
-export async function open(shares: readonly Share[], side: 'source' | 'target'): Promise<void> {
-  await Promise.all(shares.map((share) => share[side]?.turn(share.move.epoch, 'open')));
+export async function openTarget(shares: readonly Share[]): Promise<void> {
+  await Promise.all(shares.map(({ target, move }) => target.turn(move.epoch, 'open')));
 }
 
 /** The directory cannot be read between its own release and adoption. This cancels such a move. */

@@ -3,8 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { defined } from '../../../src/base/assert.ts';
 import type { MovableRole } from '../../../src/language/ir/buckets.ts';
-import { activeGroups } from '../../../src/service/manage/admin.ts';
+import { activeGroups, groupIn } from '../../../src/service/manage/admin.ts';
 import { planRestoration, restore, takeBackup } from '../../../src/service/manage/backup.ts';
 import { type Target, withGroups } from '../../../src/service/manage/release.ts';
 import { root } from '../../support/files.ts';
@@ -115,6 +116,28 @@ test('a service whose messages never end is refused, and goes on serving', soak,
     await expect(replaceGroup(deployment, target)).rejects.toThrow('g2 do not come to an end');
     await client.call('note', { n: 1 });
     expect(await client.call('readNotes', {})).toEqual({ latest: 1, misplaced: 0 });
+  });
+});
+
+test('the other members serve again if one stops for good during a move', soak, async () => {
+  const target = await unreplicated(exactlyOnce);
+  const deployment = new MemoryDeployment(target);
+  const { admin } = deployment;
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    await deployment.submit(target, { replace: ['g2'] });
+    const primary = await admin.operatorOf(groupIn((await admin.read()).catalog, 2), 128);
+    expect(primary.role.name).toBe('primary');
+    while ((await primary.latestMove()).phase !== 'released');
+    deployment.kill(
+      defined(
+        deployment.nodes.find(({ name }) => name === 'backup:1'),
+        'a node',
+      ),
+    );
+    await admin.pause(30_000);
+    expect((await admin.read()).owners[0]).toBe(2);
+    expect(await client.call('readNotes', {})).toEqual({ latest: 0, misplaced: 0 });
   });
 });
 
