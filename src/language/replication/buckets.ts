@@ -19,11 +19,11 @@ import { type Expression, int, WILDCARD } from '../ir/expression.ts';
 import { type Keys, keyExpression } from '../ir/partition-key.ts';
 import type { Channel, Program, Role } from '../ir/program.ts';
 import { inboundChannels, isExternal, outboundChannels } from '../ir/schema.ts';
+import { senderOf } from '../ir/sender.ts';
 import { type Column, INT, STRING } from '../ir/type.ts';
 import { typeOf } from '../ir/typing.ts';
 import { separateAggregates } from './aggregates.ts';
 import type { Binding, Expansion, Instance, Module } from './expansion.ts';
-import { senderOf } from './messages.ts';
 import type { Sessions } from './once.ts';
 import { addClosing, addSilence, type Closing, muteWhile } from './promises.ts';
 import type { BucketIndex, Replica } from './replicate.ts';
@@ -266,7 +266,7 @@ export class Buckets {
         const isDue = holds(sampling, [WILDCARD, WILDCARD]);
         clauses.push(now(sampled, [bucket, call('str', tupleOf(key))], [isDue, arrives]));
       }
-      const sender = senderOf(input);
+      const sender = senderOf(expansion.program, input);
       if (sender !== null && isExternal(expansion.program, from)) {
         const redirect = this.#redirects.get(from) ?? this.#addReply('moved', from, 'bucket');
         this.#redirects.set(from, redirect);

@@ -3,9 +3,9 @@
 import { holds, lacks, next, now, plain, variables } from '../ir/build.ts';
 import { type Clause, plainArguments } from '../ir/clause.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
-import { type Expression, int, variable } from '../ir/expression.ts';
+import { type Expression, int } from '../ir/expression.ts';
 import type { Channel } from '../ir/program.ts';
-import { type Column, hasLattice, INT, type Type } from '../ir/type.ts';
+import { type Column, hasLattice, INT } from '../ir/type.ts';
 import { separateAggregates } from './aggregates.ts';
 import type { Expansion } from './expansion.ts';
 import { addressedColumns, copyName, namesOf, type Row, tupleOf } from './rows.ts';
@@ -14,16 +14,6 @@ import { addressedColumns, copyName, namesOf, type Row, tupleOf } from './rows.t
 export interface Diverted {
   readonly rows: readonly Row[];
   readonly ports: Readonly<Record<string, string>>;
-}
-
-/** Returns the first id of the sender's role in a message, over the names of its columns. */
-export function senderOf({ columns, from }: Channel): Expression | null {
-  const idsIn = (of: Expression, type: Type): readonly Expression[] => {
-    if (type.kind !== 'tuple') return type.kind === 'id' && type.role === from ? [of] : [];
-    return type.items.flatMap((item, index) => idsIn({ kind: 'component', of, index }, item));
-  };
-  const ids = columns.flatMap(({ name, type }) => idsIn(variable(name), type));
-  return ids.find(({ kind }) => kind === 'variable') ?? ids[0] ?? null;
 }
 
 /** Makes the selected clauses that send on `channel` derive `relation`, with `addressedColumns`. */

@@ -23,12 +23,13 @@ import {
   onceChannels,
   outboundChannels,
 } from '../ir/schema.ts';
+import { senderOf } from '../ir/sender.ts';
 import { membersOf } from '../ir/size.ts';
 import { INT } from '../ir/type.ts';
 import { lowerDefaults } from './aggregates.ts';
 import { type BucketOptions, Buckets } from './buckets.ts';
 import type { Expansion, Module } from './expansion.ts';
-import { divertSends, senderOf } from './messages.ts';
+import { divertSends } from './messages.ts';
 import { addGroupCount } from './ports.ts';
 import type { BucketIndex, Replica } from './replicate.ts';
 import { addressedColumns, copyName, namesOf } from './rows.ts';
@@ -80,7 +81,8 @@ export function whyImmovable(program: Program, role: Role): string | null {
     return `\`${role.name}\` divides its keys by hand, and not by buckets; remove its \`parts\` or \`groups\``;
   }
   const anonymous = inboundChannels(program, role.name).find(
-    (each) => isExternal(program, each.from) && !each.flags.lossy && senderOf(each) === null,
+    (each) =>
+      isExternal(program, each.from) && !each.flags.lossy && senderOf(program, each) === null,
   );
   return anonymous === undefined
     ? null

@@ -179,8 +179,8 @@ export class Client<Typed extends Operations = Operations> {
   /**
    * Sends a request, and resolves with the columns of its reply. Neither includes the client id or
    * the request id. On a one-way channel, it resolves with `undefined` once the request is handed to
-   * a connection, or has its receipt. A method of a class takes its key and arguments, and gives `{ result }`.
-   * Rejects with `ClientError`.
+   * a connection, or has its receipt. A method of a class takes its key and arguments, and gives
+   * `{ result }`. Rejects with `ClientError`.
    */
   call<Channel extends keyof Typed & string>(
     channel: Channel,

@@ -17,12 +17,12 @@ import {
   roleNamed,
   selectorsOf,
 } from '../../language/ir/schema.ts';
+import { senderPath } from '../../language/ir/sender.ts';
 import { type SessionChannels, sessionOf, sessionRetryMs } from '../../language/ir/sessions.ts';
 import { type Column, latticeType, type SourceTypes, type Type } from '../../language/ir/type.ts';
 import { elementOf } from '../../language/ir/typing.ts';
 import { CHANNEL_0 } from '../wire/handshake.ts';
 import { planHash } from '../wire/plan-hash.ts';
-import { senderPath } from '../wire/service.ts';
 import { columnsReachedBy } from './column-flow.ts';
 import {
   type Completion,

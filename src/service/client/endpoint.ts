@@ -174,7 +174,7 @@ export function codecOf(
   return { name: channel.name, info, codec: factCodec(columns, scope), signature };
 }
 
-function valueAt(fact: Fact, path: Path): Value {
+export function valueAt(fact: Fact, path: Path): Value {
   let value: Value = fact;
   for (const index of path) value = (value as Fact)[index] as Value;
   return value;

@@ -16,9 +16,10 @@ import { backoffMs } from './backoff.ts';
 import type { Contact, GroupInterface, Listing } from './catalog.ts';
 import type { ClientCodec, Connections } from './connection.ts';
 import { addressKey, type Directory } from './directory.ts';
+import { valueAt } from './endpoint.ts';
 import { ClientError } from './errors.ts';
 import { GroupLink, type LinkEvents } from './group-link.ts';
-import { declarationsOf, type RequestChannel, type Service } from './service.ts';
+import { declarationsOf, type Path, type RequestChannel, type Service } from './service.ts';
 
 /** How often the directory is read: normally, and while a request has no group. */
 export const pollMs = 1000;
@@ -45,8 +46,7 @@ interface Sent {
 }
 
 interface Route {
-  /** The column of the client id, or -1. */
-  readonly client: number;
+  readonly client: Path | null;
   readonly bucketOf: (fact: Fact) => Fact | null;
   readonly isAtMostOnce: boolean;
 }
@@ -90,7 +90,8 @@ export class Router implements Connections {
   /** A call with the same `fact` as the client's previous one is a retry, and goes to the next member. */
   sendTo(_: number, codec: Sent['codec'], fact: Fact, only: number | null = null): boolean {
     if (codec.name.startsWith(sessionChannelNames.ack)) return this.#sendToAll(codec.name, fact);
-    const client = fact[this.#routes.get(codec.name)?.client ?? -1] as number | undefined;
+    const place = this.#routes.get(codec.name)?.client;
+    const client = place ? (valueAt(fact, place) as number) : undefined;
     const earlier = client === undefined ? undefined : this.#sent.get(client);
     if (earlier?.fact === fact) return this.#send(earlier);
     const sent = { codec, fact, only, link: null, member: 0, isRetried: false, isAnswered: false };
@@ -136,7 +137,7 @@ export class Router implements Connections {
       return link.connections.sendTo(channel.nodes[sent.only] ?? -1, channel.codec, fact);
     }
     // Without a client id, no retry would be recognized and go elsewhere.
-    const isSpread = channel.isSpread || route?.client === -1;
+    const isSpread = channel.isSpread || route?.client === null;
     const { prng, clock } = this.#options.directory.network;
     const first = isSpread ? prng.below(channel.nodes.length) : link.firstMember(clock.now());
     sent.member = link.send(channel, sent.isRetried ? sent.member + 1 : first, fact);
@@ -211,11 +212,7 @@ export class Router implements Connections {
         { columns, route },
         this.#options.functions,
       );
-      this.#routes.set(name, {
-        client: client?.length === 1 ? (client[0] as number) : -1,
-        bucketOf,
-        isAtMostOnce,
-      });
+      this.#routes.set(name, { client, bucketOf, isAtMostOnce });
     }
     this.#newest = newest;
     this.#options.onService?.(asOneNode(service));

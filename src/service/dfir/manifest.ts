@@ -14,6 +14,7 @@ import {
   wireTopology,
 } from '../../engine/exec/topology.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
+import { senderPath } from '../../language/ir/sender.ts';
 import { groupsOf, partitionsOf, staysInGroup } from '../../language/ir/size.ts';
 import { type Column, latticeType, type Type } from '../../language/ir/type.ts';
 import { elementOf } from '../../language/ir/typing.ts';
@@ -23,7 +24,6 @@ import { nodePermissions } from '../runtime/transport/permissions.ts';
 import { type Lineage, programRecord, recordBytes } from '../runtime/volume.ts';
 import { planHash } from '../wire/plan-hash.ts';
 import { type ChannelCodec, programCodecs } from '../wire/program-codecs.ts';
-import { senderPath } from '../wire/service.ts';
 
 /**
  * Returns the text of the manifest.

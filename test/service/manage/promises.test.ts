@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { defined } from '../../../src/base/assert.ts';
 import type { MovableRole } from '../../../src/language/ir/buckets.ts';
-import { activeGroups, groupIn } from '../../../src/service/manage/admin.ts';
+import { activeGroups } from '../../../src/service/manage/admin.ts';
 import { planRestoration, restore, takeBackup } from '../../../src/service/manage/backup.ts';
 import { type Target, withGroups } from '../../../src/service/manage/release.ts';
 import { root } from '../../support/files.ts';
@@ -15,6 +15,7 @@ import { MemoryDeployment } from './support/memory-deployment.ts';
 import { counters, repeat, TicketChecker, unreplicated } from './support/programs.ts';
 
 const exactlyOnce = readFileSync(join(root, 'test/cases/moves/exactly-once.ir'), 'utf8');
+const endless = exactlyOnce.replace('left - 1) :~ asked', 'left) :~ asked');
 
 async function replaceGroup(deployment: MemoryDeployment, target: Target): Promise<void> {
   const groups = activeGroups((await deployment.admin.read()).catalog);
@@ -107,7 +108,6 @@ test('a restored service goes on with the promises of its channels', soak, async
 });
 
 test('a service whose messages never end is refused, and goes on serving', soak, async () => {
-  const endless = exactlyOnce.replace('left - 1) :~ asked', 'left) :~ asked');
   const target = await unreplicated(endless);
   const deployment = new MemoryDeployment(target);
   await deployment.play(async () => {
@@ -120,23 +120,21 @@ test('a service whose messages never end is refused, and goes on serving', soak,
 });
 
 test('the other members serve again if one stops for good during a move', soak, async () => {
-  const target = await unreplicated(exactlyOnce);
+  const target = await unreplicated(endless);
   const deployment = new MemoryDeployment(target);
   const { admin } = deployment;
   await deployment.play(async () => {
     const client = await deployment.client();
+    await client.call('take', {}, { timeoutMs: 100 }).catch(() => null);
     await deployment.submit(target, { replace: ['g2'] });
-    const primary = await admin.operatorOf(groupIn((await admin.read()).catalog, 2), 128);
-    expect(primary.role.name).toBe('primary');
-    while ((await primary.latestMove()).phase !== 'released');
+    await admin.pause(3000);
+    await expect(client.call('readNotes', {}, { timeoutMs: 100 })).rejects.toThrow('no reply');
     deployment.kill(
       defined(
         deployment.nodes.find(({ name }) => name === 'backup:1'),
         'a node',
       ),
     );
-    await admin.pause(30_000);
-    expect((await admin.read()).owners[0]).toBe(2);
     expect(await client.call('readNotes', {})).toEqual({ latest: 0, misplaced: 0 });
   });
 });
@@ -152,6 +150,30 @@ test('a role with reliable requests grows by groups, and executes each once', as
     await load.stop();
     expect(checker.problems()).toEqual([]);
     expect(checker.answered).toBeGreaterThan(100);
+  });
+});
+
+test('a request that names its sender within a record is redirected', async () => {
+  const target = await unreplicated(`role client external
+type Note = { about: int, from: client }
+role sum sequential {
+  relation total(n: int) key ()
+  init total(0)
+  total(t + 1) :+ note(_), total(t)
+  total(t) :+ total(t), !note(_)
+  is@c(id, t) :~ read(c, id), total(t)
+}
+channel note(it: Note): client -> sum reliable
+channel read(c: client, id: int): client -> sum
+channel is(id: int, n: int): sum -> client`);
+  const deployment = new MemoryDeployment(target);
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    let n = 0;
+    const load = repeat(4, () => client.call('note', { it: { about: ++n } }));
+    await replaceGroup(deployment, target);
+    await load.stop();
+    expect(await client.call('read', {})).toEqual({ n });
   });
 });
 

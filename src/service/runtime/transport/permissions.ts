@@ -4,9 +4,9 @@
  */
 import { sendsBetween, type Topology, type TopologyNode } from '../../../engine/exec/topology.ts';
 import type { Fact, Value } from '../../../engine/exec/value.ts';
+import { senderPath } from '../../../language/ir/sender.ts';
 import type { ClientRange } from '../../wire/identity.ts';
 import type { ChannelCodec } from '../../wire/program-codecs.ts';
-import { senderPath } from '../../wire/service.ts';
 
 export interface Permission {
   readonly channel: ChannelCodec;

@@ -1,7 +1,9 @@
-/** What a program's client channels mean to a client. */
-import { leavesOf } from '../../language/ir/expression.ts';
-import type { Channel, Program } from '../../language/ir/program.ts';
-import type { Type } from '../../language/ir/type.ts';
+/** Finds out which client has sent a message. */
+
+import { at } from '../../base/assert.ts';
+import { type Expression, leavesOf, variable } from './expression.ts';
+import type { Channel, Program } from './program.ts';
+import type { Type } from './type.ts';
 
 /**
  * Locates the sender in a message from a client: the index of a column, then indexes into nested
@@ -15,11 +17,19 @@ export function senderPath(program: Program, channel: Channel): readonly number[
   const search = (types: readonly Type[]): readonly number[] | null => {
     const direct = types.findIndex((type) => type.kind === 'id' && type.role === channel.from);
     if (direct !== -1) return [direct];
-    for (const [at, type] of types.entries()) {
+    for (const [index, type] of types.entries()) {
       const inner = type.kind === 'tuple' ? search(type.items) : null;
-      if (inner !== null) return [at, ...inner];
+      if (inner !== null) return [index, ...inner];
     }
     return null;
   };
   return search(channel.columns.map(({ type }) => type));
+}
+
+/** Like `senderPath`, as an expression over the names of the columns. */
+export function senderOf(program: Program, channel: Channel): Expression | null {
+  const [column, ...items] = senderPath(program, channel) ?? [];
+  if (column === undefined) return null;
+  const whole = variable(at(channel.columns, column).name);
+  return items.reduce((of, index): Expression => ({ kind: 'component', of, index }), whole);
 }
