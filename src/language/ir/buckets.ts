@@ -81,7 +81,16 @@ export type OperatorRequest =
   | 'askPages'
   | 'readPages';
 
-/** A replicated role in the program of one group, or one member of another role with state. */
+/** The channels that hand a request back to its client, and that confirm one which has no other reply. */
+export interface StrictAnswers {
+  readonly returned: string;
+  readonly taken?: string;
+}
+
+/**
+ * A replicated role in the program of one group, or one member of another role. A member without buckets
+ * is a gate: it has no state, but closes while its group moves.
+ */
 export interface MovableRole extends BucketRange {
   readonly name: string;
   /** Absent if the role is replicated. */
@@ -93,8 +102,8 @@ export interface MovableRole extends BucketRange {
   readonly inputs: Readonly<Record<string, Expression>>;
   /** The channels that tell a client to look for another group. */
   readonly redirects: readonly string[];
-  /** By strict input: the channel that tells its client that the role has taken it. */
-  readonly receipts?: Readonly<Record<string, string>>;
+  /** By strict request. */
+  readonly answers?: Readonly<Record<string, StrictAnswers>>;
   /** A role has `turn` if its group moves as a whole, and `drain` if it sends strict messages within it. */
   readonly channels: Readonly<
     Record<OperatorRequest, string> & Partial<Record<'turn' | 'drain', string>>

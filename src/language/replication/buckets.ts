@@ -3,22 +3,25 @@
  * `std/transfer.ir`, `std/moved-sessions.ir` and `std/inspection.ir`.
  */
 
+import { defined } from '../../base/assert.ts';
 import { groupBy } from '../../base/collections.ts';
 import {
   type BucketRange,
+  bucketCount,
   bucketOfKey,
   isStrict,
   type MovableRole,
   type MovedTable,
   OPERATOR,
+  type StrictAnswers,
 } from '../ir/buckets.ts';
-import { binary, call, holds, lacks, now, send, unreliable, variables } from '../ir/build.ts';
-import { type Clause, plainArguments } from '../ir/clause.ts';
+import { binary, call, holds, is, lacks, now, send, unreliable, variables } from '../ir/build.ts';
+import { type Clause, namesReadBy, plainArguments } from '../ir/clause.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
 import { type Expression, int, WILDCARD } from '../ir/expression.ts';
 import { type Keys, keyExpression } from '../ir/partition-key.ts';
 import type { Channel, Program, Role } from '../ir/program.ts';
-import { inboundChannels, isExternal, outboundChannels } from '../ir/schema.ts';
+import { channelNamed, inboundChannels, isExternal, outboundChannels } from '../ir/schema.ts';
 import { senderOf } from '../ir/sender.ts';
 import { type Column, INT, STRING } from '../ir/type.ts';
 import { typeOf } from '../ir/typing.ts';
@@ -38,6 +41,8 @@ export interface Bucketing extends BucketRange {
   readonly keys: Keys | null;
   /** True if the roles of its group move together. */
   readonly movesAsWhole?: boolean;
+  /** True if it has no state, and only closes during a move. Its range is then no real one. */
+  readonly isGate?: boolean;
 }
 
 export interface BucketOptions extends Bucketing {
@@ -87,7 +92,7 @@ export class Buckets {
   readonly #handover: Instance;
   readonly #transfer: Instance;
   readonly #closing: Closing | null;
-  readonly #receipts = new Map<string, string>();
+  readonly #answers = new Map<string, StrictAnswers>();
   readonly #redirects = new Map<string, string>();
   readonly #sampler: Readonly<Record<'sampling' | 'sampled', string>>;
 
@@ -96,21 +101,26 @@ export class Buckets {
     this.#expansion = expansion;
     this.#role = written.name;
     this.#options = options;
-    // No strict message is in flight within a group that moves, so none needs the gate.
-    const { program } = expansion;
-    this.#inputs = inboundChannels(program, written.name).filter(
-      (each) => each.name !== sessions?.ack && (isExternal(program, each.from) || !isStrict(each)),
+    const { program, expiries } = expansion;
+    const inbound = inboundChannels(program, written.name);
+    // The members of such a group work together without buckets, so that they lose nothing at the start.
+    const inner = inbound.filter(
+      ({ name, from }) => options.movesAsWhole && !isExternal(program, from) && !expiries.has(name),
     );
+    this.#inputs = inbound.filter((each) => each.name !== sessions?.ack && !inner.includes(each));
     const ownClauses = expansion.role(written.name).clauses;
     this.#handover = this.#instantiate('handover', {
       existing: { server: written.name, operator: OPERATOR, bucket: this.#addBucketList() },
+      constants: options.isGate ? { fixedBuckets: int(bucketCount) } : {},
     });
     const key = { name: 'key', type: STRING };
     this.#sampler = {
       sampling: this.#addRelation('sampling', integers('place', 's')),
       sampled: this.#addRelation('sampled', [...integers('b'), key]),
     };
-    this.#closing = options.movesAsWhole ? addClosing(expansion, this.#role, this.#handover) : null;
+    this.#closing = options.movesAsWhole
+      ? addClosing(expansion, this.#role, this.#handover, inner)
+      : null;
     this.#sendOnlyAsOwner(ownClauses);
     this.#addGate();
     const own = this.#ownTables();
@@ -171,7 +181,7 @@ export class Buckets {
       tables,
       inputs: Object.fromEntries(this.#inputs.map((each) => [each.name, this.#bucketOf(each)])),
       redirects: [...this.#redirects.values()],
-      ...(this.#receipts.size > 0 && { receipts: Object.fromEntries(this.#receipts) }),
+      ...(this.#answers.size > 0 && { answers: Object.fromEntries(this.#answers) }),
       channels: {
         ...this.#closing?.channels,
         order: this.#handover('order'),
@@ -237,10 +247,17 @@ export class Buckets {
       clause.kind === 'send' && !isEventClause(clause, events);
     const strict = outboundChannels(expansion.program, this.#role).filter(isStrict);
     const isOwner = holds(this.#handover('isOwner'), []);
-    const guarded = (clause: Clause): Clause =>
-      own.includes(clause) && isOnState(clause) && !namesOf(strict).includes(clause.head.relation)
-        ? { ...clause, body: [...clause.body, isOwner] }
-        : clause;
+    const isOpen = this.#closing === null ? isOwner : lacks(this.#closing.closed, []);
+    const isClients = (name: string): boolean => isExternal(expansion.program, name);
+    const guarded = (clause: Clause): Clause => {
+      const channel = channelNamed(expansion.program, clause.head.relation);
+      if (channel === undefined || !own.includes(clause)) return clause;
+      // Only a list of all clients lets a group reach one that has never sent to it.
+      const isBroadcast =
+        this.#closing !== null && isClients(channel.to) && namesReadBy(clause).some(isClients);
+      if (!isBroadcast && (!isOnState(clause) || isStrict(channel))) return clause;
+      return { ...clause, body: [...clause.body, isClients(channel.to) ? isOwner : isOpen] };
+    };
     if (keys === null) {
       expansion.change(this.#role, ({ clauses }) => ({ clauses: clauses.map(guarded) }));
     }
@@ -268,32 +285,42 @@ export class Buckets {
       }
       const sender = senderOf(expansion.program, input);
       if (sender !== null && isExternal(expansion.program, from)) {
-        const redirect = this.#redirects.get(from) ?? this.#addReply('moved', from, 'bucket');
-        this.#redirects.set(from, redirect);
-        clauses.push(send(redirect, sender, [bucket], [arrives, holds(foreign, [])]));
-        if (this.#needsReceipt(input)) {
-          const receipt = this.#addReply(`taken_${name}`, from);
-          this.#receipts.set(name, receipt);
-          // Only a group under a controller has `owns`.
-          const isTaken = [arrives, lacks(foreign, []), holds(this.#handover('owns'), [bucket])];
-          clauses.push(send(receipt, sender, [], isTaken));
-        }
+        clauses.push(...this.#answersTo(input, sender));
       }
       expansion.addClauses(this.#role, clauses, name);
     }
   }
 
-  /** A redirect concerns the latest request of a client, so a client must wait even if there is no reply. */
-  #needsReceipt(input: Channel): boolean {
+  /** A client may repeat a strict request only if it gets that very one back, so it waits for each. */
+  #answersTo(input: Channel, sender: Expression): readonly Clause[] {
+    const { name, columns, from } = input;
+    const args = variables(namesOf(columns));
+    const foreign = this.#handover('foreign');
+    const isRefused = [holds(name, args), holds(foreign, [])];
+    if (!isStrict(input) || this.#options.written.log !== undefined) {
+      const moved = this.#redirects.get(from) ?? this.#addReply('moved', from, integers('bucket'));
+      this.#redirects.set(from, moved);
+      return [send(moved, sender, [this.#bucketOf(input)], isRefused)];
+    }
+    const returned = this.#addReply(`returned_${name}`, from, columns);
+    const clauses = [send(returned, sender, args, isRefused)];
     const commands = this.#expansion.program.workload?.commands ?? [];
-    const isAnswered = commands.some(({ send }) => send.relation === input.name);
-    return isStrict(input) && !isAnswered && this.#options.written.log === undefined;
+    if (commands.some((each) => each.send.relation === name)) {
+      this.#answers.set(name, { returned });
+      return clauses;
+    }
+    const taken = this.#addReply(`taken_${name}`, from, []);
+    this.#answers.set(name, { returned, taken });
+    const fixed = this.#options.template('handover').parameterNames.get('fixedBuckets');
+    const isManaged = binary({ kind: 'parameter', name: defined(fixed, 'declared') }, '==', int(0));
+    const isTaken = [holds(name, args), lacks(foreign, []), is(isManaged)];
+    return [...clauses, send(taken, sender, [], isTaken)];
   }
 
-  #addReply(hint: string, clients: string, ...columns: readonly string[]): string {
+  #addReply(hint: string, clients: string, columns: readonly Column[]): string {
     const { program } = this.#expansion;
     const name = this.#expansion.claim(hint);
-    const channel = unreliable(name, integers(...columns), { from: this.#role, to: clients });
+    const channel = unreliable(name, columns, { from: this.#role, to: clients });
     this.#expansion.program = { ...program, channels: [...program.channels, channel] };
     return name;
   }

@@ -2,14 +2,14 @@
 
 import { sum } from '../../base/collections.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import { bucketCount, isStrict } from '../ir/buckets.ts';
+import { bucketCount } from '../ir/buckets.ts';
 import { type Design, designOf } from '../ir/design.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { innerChannels, isReplicated } from '../ir/schema.ts';
 import { membersOf } from '../ir/size.ts';
 import type { Bucketing } from './buckets.ts';
 import { namesOf } from './rows.ts';
-import { movedWithoutLog, whyImmovable } from './unreplicated.ts';
+import { gatesOf, holdersWithoutLog, whyImmovable } from './unreplicated.ts';
 
 const builtinsOfBuckets = ['contains', 'hash', 'ordinal', 'single', 'size', 'slice', 'str'];
 
@@ -18,10 +18,10 @@ export function bucketsOf(
   written: Program,
   design: Design,
 ): Result<ReadonlyMap<string, Bucketing>, string> {
-  const unreplicated = movedWithoutLog(written);
-  if (!isReplicated(written) && !unreplicated.some(({ sequential }) => sequential)) {
+  if (!written.roles.some(({ sequential, log }) => sequential || log !== undefined)) {
     return err('it has no sequential role; --tolerate F replicates one');
   }
+  const unreplicated = [...holdersWithoutLog(written), ...gatesOf(written)];
   const [obstacle] = unreplicated.flatMap((role) => whyImmovable(written, role) ?? []);
   if (obstacle !== undefined) return err(obstacle);
   const hidden = written.functions.find(({ name }) => builtinsOfBuckets.includes(name));
@@ -52,14 +52,17 @@ function canHaveLog(written: Program, { name, log, sequential }: Role): boolean 
  * own. Every other member gets one bucket. If there are only such members, the last gets the rest.
  */
 function divideBuckets(written: Program, design: Design): ReadonlyMap<string, Bucketing> {
-  const roles = [...written.roles.filter(({ log }) => log), ...movedWithoutLog(written)];
+  const roles = [...written.roles.filter(({ log }) => log), ...holdersWithoutLog(written)];
   const shares = (role: Role): boolean => canHaveLog(written, role);
   // A new version may declare its roles in another order.
   const sharing = namesOf(roles.filter(shares)).toSorted();
   const others = namesOf(roles.filter((role) => !shares(role))).toSorted();
   const shared = bucketCount - sum(others.map((name) => membersOf(written, name)));
   const members = sum(roles.map(({ name }) => membersOf(written, name)));
-  const movesAsWhole = members > 1 || innerChannels(written).some(isStrict);
+  // A log carries the messages of its role to itself.
+  const cooperates =
+    members > 1 ||
+    innerChannels(written).some(({ from, to }) => from !== to || !isReplicated(written));
   const buckets = new Map<string, Bucketing>();
   let lo = 0;
   const names = [...sharing, ...others];
@@ -68,6 +71,7 @@ function divideBuckets(written: Program, design: Design): ReadonlyMap<string, Bu
       ? lo + membersOf(written, name)
       : Math.floor(((index + 1) * shared) / sharing.length);
     const keys = designOf(design, name)?.keys ?? null;
+    const movesAsWhole = cooperates && keys === null;
     buckets.set(name, {
       keys,
       movesAsWhole,
@@ -75,6 +79,10 @@ function divideBuckets(written: Program, design: Design): ReadonlyMap<string, Bu
       hi: index === names.length - 1 ? bucketCount : hi,
     });
     lo = hi;
+  }
+  for (const { name } of gatesOf(written)) {
+    const hi = membersOf(written, name);
+    buckets.set(name, { keys: null, movesAsWhole: true, isGate: true, lo: 0, hi });
   }
   return buckets;
 }

@@ -27,6 +27,7 @@ import { type Column, INT } from '../ir/type.ts';
 import type { Expansion, Instance } from './expansion.ts';
 import { boxLattices, divertSends, unboxLattices } from './messages.ts';
 import { addressedColumns, namesOf } from './rows.ts';
+import { gateInputs } from './trial.ts';
 
 export interface Closing {
   /** `()`: the role takes no input, except on the strict channels within its group. */
@@ -38,8 +39,16 @@ export interface Closing {
 
 const [o, id, n, m] = [variable('o'), variable('id'), variable('n'), variable('m')];
 
-/** The move `e` closes a role with the turn `2e`, and opens it with `2e + 1`. The highest turn counts. */
-export function addClosing(expansion: Expansion, role: string, handover: Instance): Closing {
+/**
+ * The move `e` closes a role with the turn `2e`, and opens it with `2e + 1`. The highest turn counts.
+ * `inner` are its channels from nodes.
+ */
+export function addClosing(
+  expansion: Expansion,
+  role: string,
+  handover: Instance,
+  inner: readonly Channel[],
+): Closing {
   const columns = [{ name: 'n', type: INT }];
   const { request: turn, reply } = addQuestion(expansion, role, 'turnGate', columns);
   const latest = expansion.addRelation(role, 'gate_turn', columns);
@@ -55,6 +64,8 @@ export function addClosing(expansion: Expansion, role: string, handover: Instanc
     now(closed, [], [isAt, is(binary(binary(m, '%', int(2)), '==', int(0)))]),
     now(handover('foreign'), [], [holds(handover('routed'), [WILDCARD]), holds(closed, [])]),
   ]);
+  const droppable = namesOf(inner.filter((each) => !isStrict(each)));
+  gateInputs(expansion, role, droppable, { faulty: closed, error: '' });
   const { program } = expansion;
   const drains = outboundChannels(program, role).some(
     (each) => isStrict(each) && !isExternal(program, each.to),

@@ -20,6 +20,7 @@ import {
   inboundChannels,
   innerChannels,
   isExternal,
+  isReplicated,
   onceChannels,
   outboundChannels,
 } from '../ir/schema.ts';
@@ -36,24 +37,32 @@ import { addressedColumns, copyName, namesOf } from './rows.ts';
 import { isCarried } from './state.ts';
 import { delaysAsInputs, timersAsDelays } from './timers.ts';
 
-/** Returns the roles without a log that get buckets. All others run in every group alike. */
-export function movedWithoutLog(program: Program): readonly Role[] {
-  const roles = program.roles.filter(({ external, log }) => !external && log === undefined);
+function rolesWithoutLog({ roles }: Program): readonly Role[] {
+  return roles.filter(({ external, log }) => !external && log === undefined);
+}
+
+/** Returns the roles without a log that get buckets: those with state, or else the sequential ones. */
+export function holdersWithoutLog(program: Program): readonly Role[] {
   const hasState = ({ name, clauses }: Role): boolean =>
     clauses.some(({ kind }) => kind === 'next') || onceChannels(program, name).length > 0;
-  const own = namesOf(
-    roles.filter((role) => hasState(role) || (role.sequential && !isPartitioned(role))),
-  );
-  // A strict message must not set out while its receiver moves.
+  const roles = rolesWithoutLog(program);
+  const needsHolder = !isReplicated(program) && !roles.some(hasState);
+  return roles.filter((role) => (needsHolder ? role.sequential : hasState(role)));
+}
+
+/** Returns the other roles that must close, so that no strict message sets out while its receiver moves. */
+export function gatesOf(program: Program): readonly Role[] {
+  const roles = rolesWithoutLog(program);
+  const holders = namesOf(holdersWithoutLog(program));
   const strictSenders = (name: string): readonly string[] =>
     namesOf(
       roles.filter((role) =>
         outboundChannels(program, role.name).some((each) => each.to === name && isStrict(each)),
       ),
     );
-  const upstream = reachable(own, strictSenders);
+  const upstream = reachable(holders, strictSenders);
   return roles.filter(
-    (role) => own.includes(role.name) || (upstream.has(role.name) && !isRelay(program, role)),
+    (role) => upstream.has(role.name) && !holders.includes(role.name) && !isRelay(program, role),
   );
 }
 
@@ -149,7 +158,10 @@ export function addMemberBuckets(
     const hi = lo === last ? all.hi : lo + 1;
     const tables = all.tables.map((each) => ({ ...each, bucket: each.bucket && int(lo) }));
     const inputs = Object.fromEntries(Object.keys(all.inputs).map((input) => [input, int(lo)]));
-    expansion.movable.push({ ...all, member: lo - all.lo, lo, hi, tables, inputs });
+    const member = { ...all, member: lo - all.lo, lo, hi, tables, inputs };
+    expansion.movable.push(
+      options.isGate ? { ...member, lo: 0, hi: 0, tables: [], inputs: {} } : member,
+    );
   }
 }
 

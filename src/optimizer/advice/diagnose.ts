@@ -101,7 +101,7 @@ function addedObstacle(checked: Checked | Designed, role: Role): Omit<Cause, 'ru
       reason: `\`${request.name}\` is \`once\`, so only groups can partition the role; ${why}`,
     };
   }
-  const reason = `\`apply\` moves the state of \`${name}\` as a whole; --fixed lets rules divide it`;
+  const reason = `\`apply\` moves \`${name}\` as a whole; --fixed lets rules divide it`;
   return hasBuckets ? { span, reason } : null;
 }
 

@@ -21,6 +21,8 @@ export interface GroupInterface {
   /** It includes the operator's channels. Its plan hash is not that of any group. */
   readonly service: Service;
   readonly roles: readonly MovableRole[];
+  /** The members without buckets that close during a move. Groups of earlier versions lack this. */
+  readonly gates?: readonly MovableRole[] | undefined;
   /** The nodes that each external role connects to. */
   readonly facing: Readonly<Record<string, readonly string[]>>;
 }

@@ -50,7 +50,7 @@ export function describeService(
   movable: readonly MovableRole[] = [],
 ): Service {
   const buckets = new Map(movable.flatMap(({ inputs }) => Object.entries(inputs)));
-  const receipts = new Map(movable.flatMap(({ receipts = {} }) => Object.entries(receipts)));
+  const answers = new Map(movable.flatMap((role) => Object.entries(role.answers ?? {})));
   const topology = wireTopology(program, {});
   const isExternal = (role: string): boolean => roleNamed(program, role)?.external === true;
   const served = admittedRoles(program, movable.length > 0);
@@ -76,7 +76,7 @@ export function describeService(
   const retryMs = program.workload?.retryMs ?? sessionRetryMs;
   const requests = inputs.filter(isOwn).map((channel): RequestChannel => {
     const method = source?.methods.get(channel.name);
-    const receipt = receipts.get(channel.name);
+    const receipt = answers.get(channel.name)?.taken;
     const described = describe(channel, outputs.filter(isOwn));
     const request = { ...described, ...(method && { method }), ...(receipt && { receipt }) };
     const session = sessions.findIndex(({ error }) => mayReject(program, request, error));

@@ -22,10 +22,15 @@ export interface Network extends Pick<NodeConnectionsOptions, 'onNodeTime'> {
   readonly token: string;
 }
 
+export interface Returned {
+  readonly channel: string;
+  readonly fact: Fact;
+}
+
 export interface LinkEvents {
   readonly onAnswer: (client: number, channel: string, fact: Fact, node: number) => void;
-  /** The group does not serve the bucket of a request that this client has sent. */
-  readonly onRedirect: (client: number) => void;
+  /** The group does not serve the bucket of a request that this client has sent. It returns a strict one. */
+  readonly onRedirect: (client: number, returned: Returned | null) => void;
   readonly onChange: (node: number, problem: string | null) => void;
 }
 
@@ -50,7 +55,7 @@ export class GroupLink {
   readonly #names: readonly string[];
 
   constructor(network: Network, contact: Contact, range: ClientRange, events: LinkEvents) {
-    const { service, roles, facing } = contact.interface;
+    const { service, roles, gates = [], facing } = contact.interface;
     const names = facing[range.role] ?? [];
     const ofSessions = service.sessions?.flatMap(({ open, ack }) => (ack ? [open, ack] : [open]));
     const requests = [...service.requests, ...(ofSessions ?? [])];
@@ -64,7 +69,10 @@ export class GroupLink {
       if (each.toBatchers) this.#home = firstMemberOf(each, range.first);
     }
     this.preferred = this.#home ?? 0;
-    const redirects = new Set(roles.flatMap((role) => role.redirects));
+    const members = [...roles, ...gates];
+    const redirects = new Set(members.flatMap((role) => role.redirects));
+    const strict = members.flatMap((role) => Object.entries(role.answers ?? {}));
+    const requestOf = new Map(strict.map(([request, { returned }]) => [returned, request]));
     const addresses = names.map((name) => contact.peers[name]?.address ?? null);
     this.contact = contact;
     this.#names = names;
@@ -76,10 +84,12 @@ export class GroupLink {
       codecs: service.replies.map((channel) => codecOf(service, channel)),
       addresses: () => addresses,
       limits: { ...defaultWireLimits, redialMaxMs: 250 },
-      onAnswer: (client, channel, fact, node) =>
-        redirects.has(channel)
-          ? events.onRedirect(client)
-          : events.onAnswer(client, channel, fact, node),
+      onAnswer: (client, channel, fact, node) => {
+        const request = requestOf.get(channel);
+        if (request !== undefined) events.onRedirect(client, { channel: request, fact });
+        else if (redirects.has(channel)) events.onRedirect(client, null);
+        else events.onAnswer(client, channel, fact, node);
+      },
       onChange: events.onChange,
     });
   }

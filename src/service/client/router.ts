@@ -7,7 +7,7 @@
 
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import { compilePartitionKey } from '../../engine/exec/topology.ts';
-import type { Fact } from '../../engine/exec/value.ts';
+import { equalValues, type Fact } from '../../engine/exec/value.ts';
 import { bucketCount, isOperator } from '../../language/ir/buckets.ts';
 import { int } from '../../language/ir/expression.ts';
 import { sessionChannelNames } from '../../language/ir/sessions.ts';
@@ -18,7 +18,7 @@ import type { ClientCodec, Connections } from './connection.ts';
 import { addressKey, type Directory } from './directory.ts';
 import { valueAt } from './endpoint.ts';
 import { ClientError } from './errors.ts';
-import { GroupLink, type LinkEvents } from './group-link.ts';
+import { GroupLink, type LinkEvents, type Returned } from './group-link.ts';
 import { declarationsOf, type Path, type RequestChannel, type Service } from './service.ts';
 
 /** How often the directory is read: normally, and while a request has no group. */
@@ -231,7 +231,7 @@ export class Router implements Connections {
         }
         onAnswer(client, channel, fact, node);
       },
-      onRedirect: (client) => this.#handleRedirect(client, link),
+      onRedirect: (client, returned) => this.#handleRedirect(client, link, returned),
       onChange: (node, problem) => this.#handleChange(link, node, problem),
     });
     this.#links.set(addressKey(contact), link);
@@ -239,9 +239,13 @@ export class Router implements Connections {
   }
 
   /** The request is sent again at the next revision, unless its new group is known already. */
-  #handleRedirect(client: number, from: GroupLink): void {
+  #handleRedirect(client: number, from: GroupLink, returned: Returned | null): void {
     const sent = this.#sent.get(client);
     if (sent?.link !== from) return;
+    // The redirect may concern an earlier request of the client.
+    const isReturned =
+      returned?.channel === sent.codec.name && equalValues(returned.fact, sent.fact);
+    if (this.#isAtMostOnce(sent) && !isReturned) return;
     const bucket = this.#routes.get(sent.codec.name)?.bucketOf(sent.fact)?.[0] as number;
     if (this.#owners[bucket] !== from && this.#send(sent)) return;
     if (this.#redirected.size === 0 && this.#cancelPoll !== null) this.#pollIn(0);

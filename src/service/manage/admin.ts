@@ -110,12 +110,28 @@ export class Admin {
     group: Group,
     bucket: number = group.isDirectory ? bucketCount : 0,
   ): Promise<GroupOperator> {
-    const [contact] = await this.directory.contactsOf([group]);
-    if (contact !== undefined) return this.operatorAt(contact, bucket);
-    throw new ClientError('unavailable', `${groupName(group.id)} has not been started`);
+    return this.operatorAt(await this.#contactOf(group), bucket);
+  }
+
+  /** Returns the operators of all members that close while the group moves. Most groups have none. */
+  async closingIn(group: Group): Promise<readonly GroupOperator[]> {
+    const contact = await this.#contactOf(group);
+    const { roles, gates = [] } = contact.interface;
+    const closing = [...roles, ...gates].filter(({ channels }) => channels.turn !== undefined);
+    return closing.map((role) => new GroupOperator(this.#clientAt(contact), role));
   }
 
   operatorAt(contact: Contact, bucket: number): GroupOperator {
+    return new GroupOperator(this.#clientAt(contact), roleAt(contact.interface, bucket));
+  }
+
+  async #contactOf(group: Group): Promise<Contact> {
+    const [contact] = await this.directory.contactsOf([group]);
+    if (contact !== undefined) return contact;
+    throw new ClientError('unavailable', `${groupName(group.id)} has not been started`);
+  }
+
+  #clientAt(contact: Contact): GroupClient {
     if (this.#isClosed) throw new ClientError('closed', 'the client is closed');
     let client = this.#clients.get(contact.id);
     if (client === undefined || addressKey(client.link.contact) !== addressKey(contact)) {
@@ -123,7 +139,7 @@ export class Admin {
       client = new GroupClient(this.directory.network, contact, OPERATOR);
       this.#clients.set(contact.id, client);
     }
-    return new GroupOperator(client, roleAt(contact.interface, bucket));
+    return client;
   }
 
   /** Milliseconds on a monotonic clock. */

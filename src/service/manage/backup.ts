@@ -17,7 +17,7 @@ import { type Admin, activeGroups, groupIn } from './admin.ts';
 import { spread } from './assignment.ts';
 import { intentOf } from './change.ts';
 import type { Row } from './group-operator.ts';
-import { close } from './move.ts';
+import { close, open } from './move.ts';
 import { Refusal, type Release } from './release.ts';
 import { footprintsOf, requireHosts, requireRoom } from './room.ts';
 import { readAllBuckets } from './snapshots.ts';
@@ -48,7 +48,8 @@ export async function takeBackup(admin: Admin): Promise<Backup> {
   const listing = await admin.read();
   if (listing.owners.includes(NOBODY))
     throw new Refusal('the deployment is still starting; `optimize status` shows its progress');
-  const release = await admin.activeRelease(listing);
+  // An upgrade that has moved nothing leaves the old version to save.
+  const release = await admin.releaseOf(groupIn(listing.catalog, at(listing.owners, 0)));
   const rows: (readonly Row[])[] = [];
   let snapshots = 0;
   const requireRelease = memoized(async (group: Group): Promise<true> => {
@@ -228,16 +229,18 @@ export async function restore(admin: Admin, restoration: Restoration): Promise<v
   while (ownIn(await admin.read()).some(({ address }) => address === undefined))
     await admin.pause(200);
   const owners = evenOwners(added);
-  const { roles } = restoration.release;
-  // A program with several roles has one group.
+  // A program whose members close has one group.
   const first = at(ownIn(await admin.read()), 0);
-  const operators = await Promise.all(roles.map(({ lo }) => admin.operatorOf(first, lo)));
-  await Promise.all(operators.map((each) => each.latestMove(startMs)));
-  await close(admin, first.id, operators, loadEpoch);
-  for (const [index, role] of roles.entries()) {
+  const closing = await admin.closingIn(first);
+  await Promise.all(closing.map((each) => each.latestMove(startMs)));
+  await close(admin, first.id, closing, loadEpoch).catch((thrown) => {
+    // A backup has no messages, so those of the start may go on, as they would after a restart.
+    if (!(thrown instanceof Refusal)) throw thrown;
+  });
+  for (const [index, role] of restoration.release.roles.entries()) {
     await load(admin, restoration, { role, index, owners, groups: ownIn(await admin.read()) });
   }
-  await Promise.all(operators.map((each) => each.turn(loadEpoch, 'open')));
+  await open(closing, loadEpoch);
   await admin.edit((listing) => {
     const { catalog } = listing;
     const own = ownIn(listing);

@@ -20,10 +20,10 @@ import { withTarget } from './assignment.ts';
 import {
   adoptInitialState,
   conclude,
-  openTarget,
+  open,
+  partiesOf,
   recoverDirectory,
   resumeSource,
-  sharesOf,
   transfer,
 } from './move.ts';
 import { FIRST_GROUP, type Platform } from './platform.ts';
@@ -119,7 +119,7 @@ export class Controller {
     const { catalog, move } = listing;
     if (move !== null) {
       if (!(await this.#abandonLostParty(listing, move)))
-        await conclude(this.#admin, await sharesOf(this.#admin, catalog, move));
+        await conclude(this.#admin, await partiesOf(this.#admin, catalog, move));
       return true;
     }
     if (catalog.problem?.isPermanent || this.#admin.now() < this.#restsUntil) return false;
@@ -142,14 +142,14 @@ export class Controller {
         [source, target].includes(id) && state === 'retiring' && !owners.includes(id),
     );
     if (idle === undefined || source === NOBODY) return false;
-    const shares = await sharesOf(admin, catalog, move);
+    const parties = await partiesOf(admin, catalog, move);
     const side = idle.id === target ? 'target' : 'source';
-    const answers = await Promise.all(shares.map((share) => share[side]?.hasQuorum()));
+    const answers = await Promise.all(parties.shares.map((share) => share[side]?.hasQuorum()));
     if (!answers.includes(false)) return false;
     if ((await admin.read()).owners.includes(idle.id)) return false;
     // It must never come back and complete the move.
     await this.#platform.remove((id) => id === idle.id);
-    await (side === 'target' ? resumeSource(shares) : openTarget(shares));
+    await (side === 'target' ? resumeSource(parties) : open(parties.closing.target, epoch));
     await admin.change('finish', epoch);
     this.#report(`gave up ${groupName(idle.id)}, which has no quorum and no buckets`);
     return true;
@@ -209,16 +209,17 @@ export class Controller {
   async #move(catalog: Catalog, move: Move): Promise<void> {
     const admin = this.#admin;
     const { epoch, lo, hi, source, target } = move;
-    const prepared = (await sharesOf(admin, catalog, move)).map(async (share) => {
+    const { shares, closing } = await partiesOf(admin, catalog, move);
+    const prepared = shares.map(async (share) => {
       // Only both groups together can end a move, so none begins with a group that is down.
       await Promise.all([share.source?.latestMove(), share.target.latestMove()]);
       return { ...share, conversion: await this.#conversion(catalog, share.move) };
     });
-    const shares = await Promise.all(prepared);
+    const parties = { shares: await Promise.all(prepared), closing };
     if (!(await admin.change('begin', epoch, lo, hi, source, target))) return;
     const startedAt = admin.now();
     try {
-      const rows = await transfer(admin, shares);
+      const rows = await transfer(admin, parties);
       if (source === NOBODY) return;
       this.#density = lo === bucketCount ? null : rows / (hi - lo);
       const tookMs = Math.round(admin.now() - startedAt);
@@ -226,7 +227,7 @@ export class Controller {
         this.#restsUntil = admin.now() + Math.min(restFactor * tookMs, restMsMax);
       this.#report(`moved ${moveText(move)}: ${counted(rows, 'row')} in ${tookMs} ms`);
     } finally {
-      await conclude(admin, shares);
+      await conclude(admin, parties);
       this.#movedAt = admin.now();
     }
   }

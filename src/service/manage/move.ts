@@ -22,28 +22,32 @@ export interface Share {
   readonly conversion?: Conversion | undefined;
 }
 
-export async function sharesOf(
-  admin: Admin,
-  catalog: Catalog,
-  move: Move,
-): Promise<readonly Share[]> {
-  const operatorOf = (id: number, lo: number) => admin.operatorOf(groupIn(catalog, id), lo);
+export interface Parties {
+  readonly shares: readonly Share[];
+  /** The members of each group that close. Two versions may differ in those that have no state. */
+  readonly closing: Readonly<Record<'source' | 'target', readonly GroupOperator[]>>;
+}
+
+export async function partiesOf(admin: Admin, catalog: Catalog, move: Move): Promise<Parties> {
+  const from = move.source === NOBODY ? null : groupIn(catalog, move.source);
+  const to = groupIn(catalog, move.target);
   const shares: Share[] = [];
   for (let { lo } = move; lo < move.hi; ) {
-    const source = move.source === NOBODY ? null : await operatorOf(move.source, lo);
-    const target = await operatorOf(move.target, lo);
+    const source = from && (await admin.operatorOf(from, lo));
+    const target = await admin.operatorOf(to, lo);
     const hi = Math.min(move.hi, target.role.hi);
     shares.push({ move: { ...move, lo, hi }, source, target });
     lo = hi;
   }
-  return shares;
+  const source = from === null ? [] : await admin.closingIn(from);
+  return { shares, closing: { source, target: await admin.closingIn(to) } };
 }
 
 /**
  * Takes a move up to the adoption, and resolves with the number of rows. Only the caller who has begun
  * the move may do this, and only once.
  */
-export async function transfer(admin: Admin, shares: readonly Share[]): Promise<number> {
+export async function transfer(admin: Admin, { shares, closing }: Parties): Promise<number> {
   // The others stay closed until the first has adopted, so their adoption decides nothing.
   const inTurn = shares.toReversed();
   const moving = inTurn.flatMap(({ source, ...share }) => (source ? { ...share, source } : []));
@@ -54,18 +58,8 @@ export async function transfer(admin: Admin, shares: readonly Share[]): Promise<
   const copies = await Promise.all(moving.map(copy));
   const { move } = at(moving, 0);
   await Promise.all([
-    close(
-      admin,
-      move.source,
-      moving.map(({ source }) => source),
-      move.epoch,
-    ),
-    close(
-      admin,
-      move.target,
-      moving.map(({ target }) => target),
-      move.epoch,
-    ),
+    close(admin, move.source, closing.source, move.epoch),
+    close(admin, move.target, closing.target, move.epoch),
   ]);
   // A member that restarts before the last release loses its snapshot, so nothing that it sends counts.
   await Promise.all(moving.map(({ source, move }) => source.enter('released', move)));
@@ -121,7 +115,7 @@ export async function close(
   await Promise.all(operators.map((each) => each.drain(drainMs))).catch((thrown) => {
     if (admin.now() - beganMs < drainMs / 2) throw thrown;
     throw new Refusal(
-      `the messages between the nodes of ${groupName(group)} do not come to an end. A node is down, or the roles send without any request or timer`,
+      `the messages between the nodes of ${groupName(group)} do not come to an end. A node is down, or the roles send without any request or timer. In that case, \`restore\` a backup into a new deployment`,
     );
   });
 }
@@ -140,29 +134,27 @@ export async function adoptInitialState(
 }
 
 /** Completes a move whose target has adopted, and cancels any other. Anybody may do this at any time. */
-export async function conclude(admin: Admin, shares: readonly Share[]): Promise<void> {
+export async function conclude(admin: Admin, parties: Parties): Promise<void> {
+  const { shares, closing } = parties;
   const { target, move } = at(shares, 0);
   const outcome = await target.order('cancelled', move);
   if (outcome.epoch !== move.epoch) return;
   if (outcome.phase === 'adopted') {
     await admin.change('commit', move.epoch);
-    await openTarget(shares);
+    await open(closing.target, move.epoch);
     await Promise.all(shares.map(({ source, move }) => source?.order('dropped', move)));
-  } else await resumeSource(shares);
+  } else await resumeSource(parties);
   await admin.change('finish', move.epoch);
 }
 
 /** The target must be unable to adopt. A member that is down keeps no other one closed. */
-export async function resumeSource(shares: readonly Share[]): Promise<void> {
-  const resumed = shares.map(async ({ source, move }) => {
-    await source?.order('cancelled', move);
-    await source?.turn(move.epoch, 'open');
-  });
-  await Promise.all(resumed);
+export async function resumeSource({ shares, closing }: Parties): Promise<void> {
+  const cancelled = shares.map(({ source, move }) => source?.order('cancelled', move));
+  await Promise.all([...cancelled, open(closing.source, at(shares, 0).move.epoch)]);
 }
 
-export async function openTarget(shares: readonly Share[]): Promise<void> {
-  await Promise.all(shares.map(({ target, move }) => target.turn(move.epoch, 'open')));
+export async function open(members: readonly GroupOperator[], epoch: number): Promise<void> {
+  await Promise.all(members.map((each) => each.turn(epoch, 'open')));
 }
 
 /** The directory cannot be read between its own release and adoption. This cancels such a move. */

@@ -96,8 +96,8 @@ export class Refusal extends Error {
   override readonly name: string = 'Refusal';
 }
 
-export function interfaceOf({ service, roles, facing }: GroupInterface): GroupInterface {
-  return { service, roles, facing };
+export function interfaceOf({ service, roles, gates, facing }: GroupInterface): GroupInterface {
+  return { service, roles, gates, facing };
 }
 
 export function roleAt({ roles }: GroupInterface, bucket: number): MovableRole {

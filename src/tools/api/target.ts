@@ -82,16 +82,18 @@ function releaseOf(texts: Required<Texts>, { text, sharesHosts }: ReleaseOptions
   const parameters = Object.fromEntries(settings.filter(([name]) => name));
   const { name } = original.program;
   const program = { ...withParameters(running.program, parameters), name };
-  const roles = base.movable.toSorted((a, b) => a.lo - b.lo);
+  const gates = base.movable.filter(({ lo, hi }) => lo === hi);
+  const roles = base.movable.filter(({ lo, hi }) => lo < hi).toSorted((a, b) => a.lo - b.lo);
   const types = withRowTypes(original.types, typed, program, roles);
   const log = written.roles.find((role) => role.log)?.log ?? noLog;
-  // Clients resend what they have sent to the only role with buckets.
-  const between = innerChannels(written).filter(({ from, to }) => from !== to && roles.length > 1);
-  const lossyWithin = between.filter((each) => !isStrict(each));
+  const lossyWithin = innerChannels(written).filter(
+    (each) => each.from !== each.to && !isStrict(each),
+  );
   const tolerated = (program.display?.tolerated ?? []).map(([, f]) => f);
   return {
-    service: describeService(program, types, roles),
+    service: describeService(program, types, base.movable),
     roles,
+    gates,
     facing: facingNodes(program),
     text,
     parameters,

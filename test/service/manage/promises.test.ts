@@ -3,10 +3,15 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { defined } from '../../../src/base/assert.ts';
+import { at, defined } from '../../../src/base/assert.ts';
 import type { MovableRole } from '../../../src/language/ir/buckets.ts';
 import { activeGroups } from '../../../src/service/manage/admin.ts';
-import { planRestoration, restore, takeBackup } from '../../../src/service/manage/backup.ts';
+import {
+  type Backup,
+  planRestoration,
+  restore,
+  takeBackup,
+} from '../../../src/service/manage/backup.ts';
 import { type Target, withGroups } from '../../../src/service/manage/release.ts';
 import { root } from '../../support/files.ts';
 import { type Change, mutated } from '../../support/log-mutants.ts';
@@ -68,16 +73,15 @@ for (const seed of [1, 2, 3, 4, 5, 6]) {
   );
 }
 
-function withRoles(target: Target, change: (role: MovableRole) => MovableRole): Target {
-  return { ...target, release: { ...target.release, roles: target.release.roles.map(change) } };
-}
-
 test('a move that does not wait for the messages in flight loses some', soak, async () => {
-  const hasty = withRoles(await unreplicated(exactlyOnce), (role) => {
-    const { drain: _, ...channels } = role.channels;
-    return { ...role, channels };
+  const target = await unreplicated(exactlyOnce);
+  const hasty = ({ channels: { drain: _, ...channels }, ...role }: MovableRole) => ({
+    ...role,
+    channels,
   });
-  await expect(audit(hasty, 1)).rejects.toThrow('take got no reply');
+  const { roles, gates = [] } = target.release;
+  const release = { ...target.release, roles: roles.map(hasty), gates: gates.map(hasty) };
+  await expect(audit({ ...target, release }, 1)).rejects.toThrow('take got no reply');
 });
 
 test.for<[string, Change]>([
@@ -140,14 +144,31 @@ test('the other members serve again if one stops for good during a move', soak, 
 });
 
 test('a role with reliable requests grows by groups, and executes each once', async () => {
-  const one = await unreplicated(counters.replace('counters once', 'counters reliable'));
+  // The redirect of a `touch` must not count for the next request of its client.
+  const one = await unreplicated(
+    counters
+      .replace(
+        'counters once',
+        'counters reliable\nchannel touch(c: client, k: int): client -> counters',
+      )
+      .replace('  ticket@c', '  touched@c(k) :~ touch(c, k)\n  ticket@c')
+      .concat('\nchannel touched(k: int): counters -> client'),
+  );
   const deployment = new MemoryDeployment(one);
   await deployment.play(async () => {
-    const client = await deployment.client();
+    const clients = await Promise.all(
+      Array.from({ length: 8 }, (_, n) => deployment.client(16 * n)),
+    );
     const checker = new TicketChecker();
-    const load = repeat(8, () => checker.take(client, deployment.prng.below(40)));
+    const loads = clients.map((client) =>
+      repeat(1, async () => {
+        await client.call('touch', { k: deployment.prng.below(40) });
+        await checker.take(client, deployment.prng.below(40));
+        await deployment.admin.pause(deployment.prng.below(80));
+      }),
+    );
     await deployment.apply(withGroups(one, 3));
-    await load.stop();
+    await Promise.all(loads.map((load) => load.stop()));
     expect(checker.problems()).toEqual([]);
     expect(checker.answered).toBeGreaterThan(100);
   });
@@ -191,6 +212,69 @@ test('a broken connection does not repeat a request that forbids it', async () =
     await breaks.stop();
     const totals = (await takeBackup(admin)).rows.flat().map(([, [, n]]) => n);
     expect(new Set(totals)).toEqual(new Set([1]));
+  });
+});
+
+const workers = `role client external
+role gateway {
+  asked@b(c, id) :~ ask(c, id), boss(b)
+}
+role boss sequential {
+  relation known(w: worker)
+  known(w) :+ register(w)
+  persist known
+  job@w(c, id) :~ asked(c, id), known(w)
+}
+role worker {
+  relation starting()
+  init starting()
+  register@b(me) :~ starting(), boss(b)
+  done@c(id) :~ job(c, id)
+}
+channel ask(c: client, id: int): client -> gateway
+channel asked(c: client, id: int): gateway -> boss
+channel register(w: worker): worker -> boss
+channel job(c: client, id: int): boss -> worker
+channel done(id: int): worker -> client`;
+
+test('the first message of a role arrives, and a version may change the flags of a channel', async () => {
+  const loose = await unreplicated(workers);
+  const strict = await unreplicated(workers.replace('gateway -> boss', 'gateway -> boss reliable'));
+  const deployment = new MemoryDeployment(loose);
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    for (const target of [strict, loose]) {
+      expect(await client.call('ask', {})).toEqual({});
+      await deployment.apply(target);
+    }
+    expect(await client.call('ask', {})).toEqual({});
+  });
+});
+
+test('a backup carries over a service whose messages never end', soak, async () => {
+  const ring = (more: string) =>
+    unreplicated(
+      `${counters.replace('  ticket@c', `  ${more}\n  pass@r() :~ token(), ring(r)\n  ticket@c`)}
+role ring {
+  relation starting()
+  init starting()
+  token@c() :~ starting(), counters(c)
+  token@c() :~ pass(), counters(c)
+}
+channel token(): ring -> counters reliable
+channel pass(): counters -> ring reliable`,
+    );
+  const [old, next] = [await ring(''), await ring('ticket@c(id, 0) :~ take(c, id, -1)')];
+  const [first, second] = [new MemoryDeployment(old), new MemoryDeployment(next)];
+  const backups: Backup[] = [];
+  await first.play(async () => {
+    await (await first.client()).call('take', { k: 1 });
+    await expect(first.apply(next)).rejects.toThrow('`restore` a backup');
+    backups.push(await takeBackup(first.admin));
+  });
+  await second.play(async () => {
+    await restore(second.admin, await planRestoration(second.admin, at(backups, 0), null));
+    expect(await (await second.client()).call('take', { k: 1 })).toEqual({ n: 2 });
   });
 });
 
