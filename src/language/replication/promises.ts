@@ -19,7 +19,7 @@ import {
   unreliable,
   variables,
 } from '../ir/build.ts';
-import type { Clause } from '../ir/clause.ts';
+import type { Clause, Literal } from '../ir/clause.ts';
 import { int, variable, WILDCARD } from '../ir/expression.ts';
 import type { Channel } from '../ir/program.ts';
 import { isExternal, outboundChannels } from '../ir/schema.ts';
@@ -70,12 +70,21 @@ export function addClosing(
   const drains = outboundChannels(program, role).some(
     (each) => isStrict(each) && !isExternal(program, each.to),
   );
-  const drain = drains && { drain: addQuestion(expansion, role, drainChannelName, []).request };
+  // Reading the gate keeps this request at the gate's node in every plan, where the messages set out.
+  const drain = drains && {
+    drain: addQuestion(expansion, role, drainChannelName, [], [isAt]).request,
+  };
   return { closed, channels: { turn, ...drain }, acknowledgement: reply };
 }
 
 /** Declares a request of the operator, which the role answers with the request's id. */
-function addQuestion(expansion: Expansion, role: string, hint: string, more: readonly Column[]) {
+function addQuestion(
+  expansion: Expansion,
+  role: string,
+  hint: string,
+  more: readonly Column[],
+  guards: readonly Literal[] = [],
+) {
   const [request, reply] = [expansion.claim(hint), expansion.claim(`${hint}Done`)];
   const ofId = { name: 'id', type: INT };
   const columns = [{ name: 'o', type: { kind: 'id', role: OPERATOR } } as const, ofId, ...more];
@@ -86,7 +95,9 @@ function addQuestion(expansion: Expansion, role: string, hint: string, more: rea
     unreliable(reply, [ofId], { from: role, to: OPERATOR }),
   ];
   expansion.program = { ...program, channels };
-  expansion.addClauses(role, [send(reply, o, [id], [holds(request, variables(namesOf(columns)))])]);
+  expansion.addClauses(role, [
+    send(reply, o, [id], [holds(request, variables(namesOf(columns))), ...guards]),
+  ]);
   return { request, reply };
 }
 
