@@ -66,34 +66,43 @@ test('clients reach a role that replies from another process', soak, async () =>
   expect(await simulateMoves(program, target, settings)).toMatchObject({ verdict: 'ok', moves: 2 });
 });
 
-test('a request that a move loses between two roles is reported', soak, async () => {
-  const text = `role client external
+test.for([
+  ['', /^\[unanswered\].*`apply`/],
+  ['reliable', /^\[ok\]/],
+] as const)(
+  '`sim` says if a move loses a request between roles: %s',
+  soak,
+  async ([flag, verdict]) => {
+    // A request passes between the roles so often that nearly every client has one in flight.
+    const text = `role client external
 role front sequential {
   durable relation asked(c: client, id: int)
   asked(c, id) :+ ask(c, id)
-  asked(c, id) :+ asked(c, id), !known(c, id)
-  note@b(c, id) :~ ask(c, id), back(b)
-  told@c(id) :~ known(c, id)
+  asked(c, id) :+ asked(c, id), !known(c, id, 0)
+  note@b(c, id, 30) :~ ask(c, id), back(b)
+  note@b(c, id, left) :~ known(c, id, left), left > 0, back(b)
+  told@c(id) :~ known(c, id, 0)
 }
 role back sequential {
   durable relation seen(c: client, id: int)
-  seen(c, id) :+ note(c, id)
+  seen(c, id) :+ note(c, id, _)
   persist seen
-  known@f(c, id) :~ note(c, id), front(f)
+  known@f(c, id, left - 1) :~ note(c, id, left), front(f)
 }
 channel ask(c: client, id: int): client -> front once
-channel note(c: client, id: int): front -> back
-channel known(c: client, id: int): back -> front
+channel note(c: client, id: int, left: int): front -> back ${flag}
+channel known(c: client, id: int, left: int): back -> front ${flag}
 channel told(id: int): front -> client
 workload {
   issue ask(me, id) to front until told(id)
   clients 8
 }`;
-  freshFolder();
-  writeFileSync('plan.json', JSON.stringify((await deployed({ text })).document));
-  const { status, out } = await run('sim', 'plan.json');
-  expect([status, out]).toEqual([0, expect.stringMatching(/^\[unanswered\].*`apply`/)]);
-});
+    freshFolder();
+    writeFileSync('plan.json', JSON.stringify((await deployed({ text })).document));
+    const { status, out } = await run('sim', 'plan.json');
+    expect([status, out]).toEqual([0, expect.stringMatching(verdict)]);
+  },
+);
 
 test.for([1, 2, 3])('groups on shared hosts survive all faults (seed %i)', soak, async (seed) => {
   const text = `${counters}\nreplicate all tolerating 1`;
