@@ -56,12 +56,20 @@ export interface BucketRange {
   readonly hi: number;
 }
 
+/** The `r` and the `d` of `after d since r(..)`. The duration is a text, so a parameter keeps its name. */
+export interface TimedRelation {
+  readonly relation: string;
+  readonly duration: string;
+}
+
 /** A relation whose facts move. */
 export interface MovedTable {
   /** It stays the same in other plans and versions of the program. */
   readonly name: string;
   /** `declared`: the user has written it. `generated`: it holds timers or messages in flight. */
   readonly kind: 'declared' | 'generated' | 'sessions';
+  /** Present if it lists the facts for which a written delay has expired. Its name may then change. */
+  readonly delay?: TimedRelation;
   readonly columns: readonly Column[];
   /** The indices of the columns that no two facts share. */
   readonly key: readonly number[];

@@ -56,7 +56,7 @@ export interface BucketOptions extends Bucketing {
   readonly isByMember?: boolean;
 }
 
-interface Table extends Pick<MovedTable, 'name' | 'kind'> {
+interface Table extends Pick<MovedTable, 'name' | 'kind' | 'delay'> {
   readonly row: Row;
 }
 
@@ -164,9 +164,8 @@ export class Buckets {
       },
       rows: { Row: rows },
     });
-    const tables = this.#tables.map(({ name, kind, row }) => ({
-      name,
-      kind,
+    const tables = this.#tables.map(({ row, ...table }) => ({
+      ...table,
       columns: row.columns,
       key: row.key,
       bucket: row.bucket ?? null,
@@ -222,7 +221,7 @@ export class Buckets {
     const { expiries, spent, standIns } = this.#expansion;
     const { keys } = this.#options;
     if (keys === null) return [];
-    const timed = expiries.get(name) ?? spent.get(name) ?? name;
+    const timed = expiries.get(name) ?? spent.get(name)?.relation ?? name;
     const terms = new Map(Object.entries(keys)).get(standIns.get(timed) ?? timed);
     return terms?.map((term) => keyExpression(term, namesOf(columns)));
   }
@@ -330,6 +329,7 @@ export class Buckets {
     const { state, written } = this.#options;
     const { spent, standIns } = this.#expansion;
     const relations = namesOf(this.#expansion.role(this.#role).relations);
+    const declared = namesOf(written.relations);
     return relations
       .filter((name) => state.includes(name) || spent.has(name))
       .map((name) => this.#rowOf(name))
@@ -337,8 +337,13 @@ export class Buckets {
       .map((row): Table => {
         // Whether the carried facts have a relation of their own depends on the role's other clauses.
         const name = standIns.has(row.name) ? row.name.replace(/^kept_/, '') : row.name;
-        const kind = namesOf(written.relations).includes(name) ? 'declared' : 'generated';
-        return { name, kind, row: { ...row, bucket: this.#bucketOf(row) } };
+        const delay = spent.get(row.name);
+        return {
+          name,
+          kind: declared.includes(name) ? 'declared' : 'generated',
+          ...(delay && declared.includes(delay.relation) && { delay }),
+          row: { ...row, bucket: this.#bucketOf(row) },
+        };
       });
   }
 

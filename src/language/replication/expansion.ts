@@ -4,7 +4,7 @@ import { defined } from '../../base/assert.ts';
 import { unionByName } from '../../base/collections.ts';
 import type { Span } from '../../base/source.ts';
 import { claimName, unusedName } from '../../base/unused-name.ts';
-import type { MovableRole } from '../ir/buckets.ts';
+import type { MovableRole, TimedRelation } from '../ir/buckets.ts';
 import { volatile } from '../ir/build.ts';
 import { type Clause, namesReadBy } from '../ir/clause.ts';
 import { changeRole } from '../ir/edit.ts';
@@ -75,8 +75,8 @@ export class Expansion {
   readonly templateParameters: [name: string, qualified: string][] = [];
   /** The channels of expiries, with the relation whose columns each one starts with. */
   readonly expiries: Map<string, string> = new Map();
-  /** The relations of the delays that have expired, likewise. */
-  readonly spent: Map<string, string> = new Map();
+  /** The relations of the facts that have expired, with their delays. */
+  readonly spent: Map<string, TimedRelation> = new Map();
   readonly movable: MovableRole[] = [];
   readonly services: ServiceParts[] = [];
   readonly families: Family[] = [];

@@ -4,6 +4,7 @@ import { canonicalJson } from '../../base/digest.ts';
 import { atom, binary, holds, lacks, next, now, volatile } from '../ir/build.ts';
 import type { Clause, Literal } from '../ir/clause.ts';
 import { int, variable, WILDCARD } from '../ir/expression.ts';
+import { printExpression } from '../ir/print/expression.ts';
 import { INT } from '../ir/type.ts';
 import type { Expansion, Module } from './expansion.ts';
 import { copyName } from './rows.ts';
@@ -57,6 +58,7 @@ export function delaysAsInputs(expansion: Expansion, role: string, template: Mod
       rows: { Row: [row] },
     });
     expansion.expiries.set(name(copyName('expiry', row)), row.name);
-    expansion.spent.set(name(copyName('spent', row)), row.name);
+    const duration = printExpression(delayMs);
+    expansion.spent.set(name(copyName('spent', row)), { relation: row.name, duration });
   }
 }

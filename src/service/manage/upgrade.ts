@@ -11,12 +11,13 @@ import { withinTime } from '../../base/within-time.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import { compilePartitionKey } from '../../engine/exec/topology.ts';
 import type { Fact } from '../../engine/exec/value.ts';
-import type { BucketRange, MovedTable } from '../../language/ir/buckets.ts';
+import type { BucketRange, MovedTable, TimedRelation } from '../../language/ir/buckets.ts';
 import { type ClassVersion, embeddedCodeIn } from '../../language/ir/method.ts';
 import type { Upgrade } from '../client/catalog.ts';
 import { declarationsOf } from '../client/service.ts';
 import { dataOf, factOf } from '../client/shape.ts';
 import type { Admin } from './admin.ts';
+import { successorOf } from './delay-change.ts';
 import type { Row } from './group-operator.ts';
 import { fieldsOf, Refusal, type Release, roleAt } from './release.ts';
 import { factConversion } from './schema-change.ts';
@@ -58,6 +59,8 @@ const rowMsMax = 5000;
 export function requireSameProgram(from: Release, to: Release): void {
   const rolesOf = ({ roles, facing }: Release): string =>
     `${roles.map(({ name, lo }) => [name, lo])} ${Object.keys(facing).sort()}`;
+  const namesOf = ({ roles, facing }: Release): string =>
+    [...Object.keys(facing).sort(), ...roles.map(({ name }) => name)].join(', ');
   const requestsOf = ({ roles, service }: Release): readonly string[] =>
     service.requests
       .map(({ name }) => name)
@@ -65,8 +68,10 @@ export function requireSameProgram(from: Release, to: Release): void {
   const old = requestsOf(from);
   const isRelated = old.length === 0 || requestsOf(to).some((name) => old.includes(name));
   if (rolesOf(from) === rolesOf(to) && isRelated) return;
+  const difference =
+    namesOf(from) === namesOf(to) ? '' : `. It has ${namesOf(to)} in place of ${namesOf(from)}`;
   throw new Refusal(
-    `${to.source.name} is another program than ${from.source.name}. A new version keeps its external roles, its roles with state and their sizes, and at least one request`,
+    `${to.source.name} is another program than ${from.source.name}. A new version keeps its external roles, its roles with state and their sizes, and at least one request${difference}`,
   );
 }
 
@@ -82,14 +87,12 @@ export async function conversionOf(options: ConversionOptions): Promise<Conversi
   for (const table of before) {
     const isInstance =
       convertsInstances && table.kind === 'declared' && table.columns[1]?.name === 'state';
-    converters.set(
-      table.name,
-      isInstance
-        ? instanceConverter(options, table, changes)
-        : tableConverter(options, table, mapping, changes),
-    );
+    const { name, delay } = table;
+    if (isInstance) converters.set(name, instanceConverter(options, table, changes));
+    else if (delay) converters.set(name, expiryConverter(options, table, delay, mapping, changes));
+    else converters.set(name, tableConverter(options, table, mapping, changes));
     // Each instance brings its own sleep, because its alarm may change.
-    if (convertsInstances && isSleep(table)) converters.set(table.name, () => []);
+    if (convertsInstances && isSleep(table)) converters.set(name, () => []);
   }
   // The session of an idempotency key that has no home travels with every bucket.
   if (rehashes) converters.set('#home', () => []);
@@ -213,6 +216,35 @@ function tableConverter(
   throw new Refusal(
     `the relation ${name} ${what}. Say what becomes of its facts with --mapping ${seeGuide}`,
   );
+}
+
+/** A fact that has expired follows its delay, and goes through the mapping of the delay's relation. */
+function expiryConverter(
+  options: ConversionOptions,
+  table: MovedTable,
+  delay: TimedRelation,
+  mapping: Mapping,
+  changes: string[],
+): Convert {
+  const { from, to, bucket } = options;
+  const [before, after] = [roleAt(from, bucket).tables, roleAt(to, bucket).tables];
+  const next = successorOf(delay, delay.relation, before, after);
+  if (next?.delay && next.delay.duration !== delay.duration) {
+    changes.push(
+      `the delay on ${delay.relation} changes from ${delay.duration} to ${next.delay.duration}; what has expired does not expire again`,
+    );
+  }
+  const timed = before.find(({ name }) => name === delay.relation);
+  if (timed !== undefined && Object.hasOwn(mapping, timed.name)) {
+    const map = tableConverter(options, timed, mapping, []);
+    return (fact) =>
+      map(fact).flatMap(([relation, image]): readonly Row[] => {
+        const successor = successorOf(delay, relation, before, after);
+        return successor === undefined ? [] : [[successor.name, image]];
+      });
+  }
+  const convert = next && factConversion(fieldsOf(from, table), fieldsOf(to, next));
+  return (fact) => (convert ? [[next.name, convert(fact)]] : []);
 }
 
 /** A class with alarms has a table for each length of a sleep, such as `sleeps500(k, t)`. */
