@@ -204,6 +204,11 @@ export function pendingBuckets({ catalog, owners }: Listing): number {
   return owners.filter((id, bucket) => id !== catalog.wanted[bucket]).length;
 }
 
+/** Checks whether the controller has given up its change. Nothing then moves until the next one. */
+export function isStopped({ catalog, move }: Listing): boolean {
+  return catalog.problem?.isPermanent === true && move === null;
+}
+
 export function isSettled(listing: Listing): boolean {
   const isRetiring = listing.catalog.groups.some(({ state }) => state === 'retiring');
   return pendingBuckets(listing) === 0 && listing.move === null && !isRetiring;

@@ -15,14 +15,16 @@ export interface Staffing {
   readonly data: Files;
   readonly directory: Files;
   readonly placement: Placement;
-  /** The active groups that may stay. */
+  /** The groups that may stay. */
   readonly kept: readonly number[];
 }
 
 /** Retires the groups that do not stay or are on other hosts than the plan's, and adds the missing ones. */
 export function withTarget(catalog: Catalog, staffing: Staffing): Catalog {
   const { placement } = staffing;
-  const kept = catalog.groups.filter(({ id }) => staffing.kept.includes(id));
+  const kept = catalog.groups
+    .filter(({ id }) => staffing.kept.includes(id))
+    .map((each): Group => ({ ...each, state: 'active' }));
   const keptDirectory = kept.find((group) => group.isDirectory && suitsDirectory(group, placement));
   const keptData = kept.filter(({ isDirectory }) => !isDirectory);
 
@@ -42,7 +44,7 @@ export function withTarget(catalog: Catalog, staffing: Staffing): Catalog {
 
   const active = [directory, ...data];
   const retiring = catalog.groups
-    .filter((each) => !active.includes(each))
+    .filter(({ id }) => active.every((each) => each.id !== id))
     .map((each): Group => ({ ...each, state: 'retiring' }));
   const groups = [...retiring, ...active].sort((a, b) => a.id - b.id);
   const ids = data.map(({ id }) => id);

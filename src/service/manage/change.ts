@@ -3,8 +3,8 @@
 import { sum } from '../../base/collections.ts';
 import { canonicalJson } from '../../base/digest.ts';
 import { bucketCount } from '../../language/ir/buckets.ts';
-import { type Catalog, groupName, type Listing } from '../client/catalog.ts';
-import { type Admin, filesOf, packed } from './admin.ts';
+import { type Catalog, type Group, groupName, type Listing } from '../client/catalog.ts';
+import { type Admin, filesOf, isStopped, packed } from './admin.ts';
 import { withTarget } from './assignment.ts';
 import { Refusal } from './release.ts';
 import { requireHosts } from './room.ts';
@@ -54,7 +54,10 @@ export async function planChange(admin: Admin, request: ChangeRequest): Promise<
   }
 
   const kept: number[] = [];
-  for (const group of catalog.groups.filter(({ state }) => state === 'active')) {
+  // A group that a stopped change could not empty may stay, so the old plan cancels that change.
+  const mayStay = ({ id, state }: Group): boolean =>
+    state === 'active' || (isStopped(before) && before.owners.includes(id));
+  for (const group of catalog.groups.filter(mayStay)) {
     const wanted = group.isDirectory ? target.directory : target.release;
     const running = await admin.releaseOf(group);
     // A group without buckets may still be starting.
@@ -105,8 +108,10 @@ export async function submitChange(
   await admin.writeRelease(target.release);
   await admin.writeRelease(target.directory);
   if (mapping !== null) await admin.write(packed(mapping));
-  const { catalog } = await admin.edit(({ catalog: latest }) => {
-    if (intentOf(latest) !== intentOf(before.catalog)) return latest;
+  const { catalog } = await admin.edit((listing) => {
+    const latest = listing.catalog;
+    const isResumed = isStopped(before) && !isStopped(listing);
+    if (isResumed || intentOf(latest) !== intentOf(before.catalog)) return latest;
     // Meanwhile, the controller may have started and stopped groups.
     const groups = after.groups.flatMap((group) => {
       const known = latest.groups.find(({ id }) => id === group.id);

@@ -12,7 +12,7 @@ import {
   type Listing,
   type Upgrade,
 } from '../client/catalog.ts';
-import { type Admin, activeGroups, groupIn, servingGroups } from './admin.ts';
+import { type Admin, activeGroups, groupIn, isStopped, servingGroups } from './admin.ts';
 import { Refusal, type Release, type Target } from './release.ts';
 import { type Footprint, footprintsOf, requireRoom } from './room.ts';
 import { readAllBuckets, readBuckets } from './snapshots.ts';
@@ -125,7 +125,8 @@ async function outdatedVersions(
   to: Release,
 ): Promise<readonly Outdated[]> {
   // An active group can get buckets until the change is submitted.
-  const holders = new Set([...servingGroups(listing), ...activeGroups(listing.catalog)]);
+  const receivers = isStopped(listing) ? [] : activeGroups(listing.catalog);
+  const holders = new Set([...servingGroups(listing), ...receivers]);
   const all = await Promise.all(
     Array.from(holders, async (group) => ({ id: group.id, from: await admin.releaseOf(group) })),
   );

@@ -111,14 +111,21 @@ test('a restored service goes on with the promises of its channels', soak, async
   });
 });
 
-test('a service whose messages never end is refused, and goes on serving', soak, async () => {
+test('a service whose messages never end is refused, serves, and can go back', soak, async () => {
   const target = await unreplicated(endless);
+  const next = await unreplicated(
+    endless.replace(/role backup.*\{\n/, '$&  relation added()\n  persist added\n'),
+  );
   const deployment = new MemoryDeployment(target);
   await deployment.play(async () => {
     const client = await deployment.client();
     await client.call('take', {}, { timeoutMs: 100 }).catch(() => null);
     await expect(replaceGroup(deployment, target)).rejects.toThrow('g2 do not come to an end');
     await client.call('note', { n: 1 });
+    await deployment.apply(target);
+    await expect(deployment.apply(next)).rejects.toThrow('to an end');
+    await deployment.apply(target);
+    expect((await deployment.admin.read()).catalog.groups.map(({ id }) => id)).toEqual([1, 2]);
     expect(await client.call('readNotes', {})).toEqual({ latest: 1, misplaced: 0 });
   });
 });
@@ -287,10 +294,11 @@ channel pong(id: int, x: int): echo -> client`;
 
 test('a sequential role without state changes to another version', async () => {
   const deployment = new MemoryDeployment(await unreplicated(echo));
+  const next = await unreplicated(echo.replace('x + 1', 'x + 2'));
   await deployment.play(async () => {
     const client = await deployment.client();
     expect(await client.call('ping', { x: 1 })).toEqual({ x: 2 });
-    await deployment.apply(await unreplicated(echo.replace('x + 1', 'x + 2')));
+    await deployment.apply(next);
     expect(await client.call('ping', { x: 1 })).toEqual({ x: 3 });
   });
 });

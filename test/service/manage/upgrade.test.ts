@@ -57,6 +57,31 @@ test('a changed relation needs a mapping, which is tried before anything moves',
   });
 });
 
+test('the old plan takes back the buckets of an upgrade that has stopped', soak, async () => {
+  const [old, next] = [await compiled(counters), await compiled(renamed)];
+  const deployment = new MemoryDeployment(withGroups(old, 2));
+  const { admin } = deployment;
+  await deployment.play(async () => {
+    const [client, checker] = [await deployment.client(), new TicketChecker()];
+    const takeAll = async () => {
+      for (let k = 0; k < 20; k++) await checker.take(client, k);
+    };
+    await takeAll();
+    const mapping = rename.replace('=> (', '=> row.k === 21 ? null : (');
+    const change = await planChange(admin, { target: next, mapping, replace: [] });
+    await checker.take(client, 21);
+    await submitChange(admin, change);
+    await expect(deployment.settled()).rejects.toThrow('total(21, ..) cannot be converted');
+    expect((await admin.read()).owners).toContain(4);
+    await takeAll();
+    const back = "export const tally = (row) => ({ $relation: 'total', ...row });";
+    await deployment.apply(old, { mapping: back });
+    await takeAll();
+    expect(checker.problems()).toEqual([]);
+    expect((await admin.read()).catalog.groups).toMatchObject([{ id: 1 }, { id: 2 }]);
+  });
+});
+
 test(
   'a version with a global relation gathers all buckets, and going back spreads them',
   soak,

@@ -178,7 +178,8 @@ async function follow(
       return EXIT.yes;
     }
     if (catalog.problem?.isPermanent) {
-      const next = 'every bucket is still served; correct the cause and apply again';
+      const next =
+        'every bucket is still served; correct the cause and apply again, or apply the old plan to go back';
       printVerdict(terminal.out, ['stopped', 'bad', `${catalog.problem.text}.`], { Next: [next] });
       return EXIT.no;
     }
