@@ -327,7 +327,7 @@ export class Buckets {
   /** A delay that is running does not move. It starts again at the target, as after a restart. */
   #ownTables(): readonly Table[] {
     const { state, written } = this.#options;
-    const { spent, standIns } = this.#expansion;
+    const { spent, carried } = this.#expansion;
     const relations = namesOf(this.#expansion.role(this.#role).relations);
     const declared = namesOf(written.relations);
     return relations
@@ -336,7 +336,7 @@ export class Buckets {
       .filter((row) => this.#keyOf(row) !== undefined)
       .map((row): Table => {
         // Whether the carried facts have a relation of their own depends on the role's other clauses.
-        const name = standIns.has(row.name) ? row.name.replace(/^kept_/, '') : row.name;
+        const name = carried.get(row.name) ?? row.name;
         const delay = spent.get(row.name);
         return {
           name,

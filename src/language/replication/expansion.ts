@@ -77,6 +77,8 @@ export class Expansion {
   readonly expiries: Map<string, string> = new Map();
   /** The relations of the facts that have expired, with their delays. */
   readonly spent: Map<string, TimedRelation> = new Map();
+  /** The relations that hold only the carried facts of another, with its name. */
+  readonly carried: Map<string, string> = new Map();
   readonly movable: MovableRole[] = [];
   readonly services: ServiceParts[] = [];
   readonly families: Family[] = [];

@@ -23,6 +23,7 @@ export function separateCarried(expansion: Expansion, role: string, name: string
   if (!isCarried(old, name) && !old.initial.some(({ relation }) => relation === name)) return null;
   const { columns } = relationOf(old, name);
   const kept = expansion.addStandIn(role, 'kept', name, columns);
+  expansion.carried.set(kept, name);
   const toKept = (clause: Clause): Clause => {
     if (clause.kind !== 'next' || clause.head.relation !== name) return clause;
     return { ...clause, head: { ...clause.head, relation: kept }, written: 'clause' };

@@ -219,14 +219,14 @@ async function convertAll(
 /** Checks that the requests and relations of both releases compute their buckets alike. */
 export function hasSameBuckets(from: Release, to: Release): boolean {
   const rulesOf = ({ roles, service }: Release): ReadonlyMap<string, string> => {
-    const tables = roles
-      .flatMap((role) => role.tables)
-      .map(({ name, bucket, columns }) => {
+    const tables = roles.flatMap((role) =>
+      role.tables.map(({ name, bucket, columns }) => {
         const used = columns.filter(
           (column) => bucket !== null && variablesOf(bucket).includes(column.name),
         );
-        return [name, canonicalJson([bucket, used])] as const;
-      });
+        return [`${role.name}.${name}`, canonicalJson([bucket, used])] as const;
+      }),
+    );
     const inputs = roles.flatMap((role) => Object.entries(role.inputs));
     const functions = (service.declarations?.functions ?? []).map(
       (each) => [each.name, each] as const,

@@ -82,6 +82,30 @@ test('the old plan takes back the buckets of an upgrade that has stopped', soak,
   });
 });
 
+test('roles whose relations share a name keep their facts when they change places', async () => {
+  // A clause that can fault makes the compiler store `seen` under another name.
+  const role = (name: string) => `role ${name} sequential {
+  relation seen(k: int)
+  seen(k) :- ${name}Put(_, _, k)
+  persist seen
+  share(100 / k) :- seen(k)
+  all(count<n>) :- share(n)
+  ${name}Has@c(id, n) :~ ${name}Put(c, id, _), all(n)
+}
+channel ${name}Put(c: client, id: int, k: int): client -> ${name} once
+channel ${name}Has(id: int, n: int): ${name} -> client`;
+  const textOf = (...names: string[]) => ['role client external', ...names.map(role)].join('\n');
+  const [old, next] = [await compiled(textOf('a', 'b')), await compiled(textOf('b', 'a'))];
+  const deployment = new MemoryDeployment(old);
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    const put = (k: number) => Promise.all(['aPut', 'bPut'].map((to) => client.call(to, { k })));
+    await put(1);
+    expect(await deployment.apply(next)).toEqual([]);
+    expect(await put(2)).toEqual([{ n: 2 }, { n: 2 }]);
+  });
+});
+
 test(
   'a version with a global relation gathers all buckets, and going back spreads them',
   soak,
