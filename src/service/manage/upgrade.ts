@@ -59,8 +59,7 @@ const rowMsMax = 5000;
 export function requireSameProgram(from: Release, to: Release): void {
   const rolesOf = ({ roles, facing }: Release): string =>
     `${roles.map(({ name, lo }) => [name, lo])} ${Object.keys(facing).sort()}`;
-  const namesOf = ({ roles, facing }: Release): string =>
-    [...Object.keys(facing).sort(), ...roles.map(({ name }) => name)].join(', ');
+  const namesOf = ({ roles }: Release): string => roles.map(({ name }) => name).join(', ');
   const requestsOf = ({ roles, service }: Release): readonly string[] =>
     service.requests
       .map(({ name }) => name)
@@ -69,7 +68,9 @@ export function requireSameProgram(from: Release, to: Release): void {
   const isRelated = old.length === 0 || requestsOf(to).some((name) => old.includes(name));
   if (rolesOf(from) === rolesOf(to) && isRelated) return;
   const difference =
-    namesOf(from) === namesOf(to) ? '' : `. It has ${namesOf(to)} in place of ${namesOf(from)}`;
+    namesOf(from) === namesOf(to)
+      ? ''
+      : `. Its state is in ${namesOf(to)}, and was in ${namesOf(from)}`;
   throw new Refusal(
     `${to.source.name} is another program than ${from.source.name}. A new version keeps its external roles, its roles with state and their sizes, and at least one request${difference}`,
   );

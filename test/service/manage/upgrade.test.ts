@@ -36,7 +36,9 @@ test('a changed relation needs a mapping, which is tried before anything moves',
       ...next.release,
       roles: next.release.roles.map((role) => ({ ...role, name: 'other' })),
     };
-    await expect(deployment.apply({ ...next, release: other })).rejects.toThrow('another program');
+    await expect(deployment.apply({ ...next, release: other })).rejects.toThrow(
+      /another program.* in other, and was in counters$/,
+    );
     expect((await deployment.admin.read()).revision).toBe(revision);
 
     // A write after the check makes the mapping fail. The buckets stay in service.
