@@ -161,7 +161,9 @@ test(
     expect(applied).toMatchObject({ status: 0 });
     expect(await post('get', { k: 1 })).toMatchObject({ v: 'hello' });
     expect(pidsOf('g1', 'g3', 'g4')).toEqual(pids);
-    expect(pids.flatMap(openFiles).filter((file) => file.includes('/groups/g2/'))).toEqual([]);
+    // The controller stops a group after it has left the catalog, which is when `apply` returns.
+    const ofOld = () => pids.flatMap(openFiles).filter((file) => file.includes('/groups/g2/'));
+    await expect.poll(ofOld, { timeout: 60_000 }).toEqual([]);
   },
 );
 
