@@ -201,7 +201,10 @@ function tableConverter(
     };
     return (fact) => [map(dataOf({ kind: 'record', fields }, fact))].flat().map(rowOf);
   }
-  const next = tableNamed(name);
+  // Earlier compilers gave some declared relations a generated name, but the same channel.
+  const isSame = (each: MovedTable): boolean =>
+    kind === 'generated' && each.kind === 'declared' && each.stage === table.stage;
+  const next = tableNamed(name) ?? roleAt(to, bucket).tables.find(isSame);
   const convert = next && factConversion(fields, fieldsOf(to, next));
   if (
     convert &&
@@ -210,7 +213,7 @@ function tableConverter(
   ) {
     changes.push(`${name} carries over by name; what is added starts at zero or empty`);
   }
-  if (convert) return (fact) => [[name, convert(fact)]];
+  if (convert) return (fact) => [[next.name, convert(fact)]];
   // A retry whose reply is dropped gets no answer, but it is not executed again.
   if (kind !== 'declared' || (classOf(to) !== null && options.mapping !== null)) return () => [];
   const what = next === undefined ? 'is removed' : 'has other columns or types';

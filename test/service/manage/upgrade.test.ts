@@ -84,9 +84,8 @@ test('the old plan takes back the buckets of an upgrade that has stopped', soak,
   });
 });
 
-test('roles whose relations share a name keep their facts when they change places', async () => {
-  // A clause that can fault makes the compiler store `seen` under another name.
-  const role = (name: string) => `role ${name} sequential {
+// A clause that can fault makes the compiler store `seen` under another name.
+const role = (name: string) => `role ${name} sequential {
   relation seen(k: int)
   seen(k) :- ${name}Put(_, _, k)
   persist seen
@@ -96,7 +95,9 @@ test('roles whose relations share a name keep their facts when they change place
 }
 channel ${name}Put(c: client, id: int, k: int): client -> ${name} once
 channel ${name}Has(id: int, n: int): ${name} -> client`;
-  const textOf = (...names: string[]) => ['role client external', ...names.map(role)].join('\n');
+const textOf = (...names: string[]) => ['role client external', ...names.map(role)].join('\n');
+
+test('roles whose relations share a name keep their facts when they change places', async () => {
   const [old, next] = [await compiled(textOf('a', 'b')), await compiled(textOf('b', 'a'))];
   const deployment = new MemoryDeployment(old);
   await deployment.play(async () => {
@@ -105,6 +106,25 @@ channel ${name}Has(id: int, n: int): ${name} -> client`;
     await put(1);
     expect(await deployment.apply(next)).toEqual([]);
     expect(await put(2)).toEqual([{ n: 2 }, { n: 2 }]);
+  });
+});
+
+test('a relation that an earlier compiler took for a generated table keeps its facts', async () => {
+  const target = await compiled(textOf('a', 'b'));
+  const roles = target.release.roles.map((each) => ({
+    ...each,
+    tables: each.tables.map((table) =>
+      each.name === 'b' && table.name === 'seen'
+        ? { ...table, name: 'seen2', kind: 'generated' as const }
+        : table,
+    ),
+  }));
+  const deployment = new MemoryDeployment({ ...target, release: { ...target.release, roles } });
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    await client.call('bPut', { k: 1 });
+    await deployment.apply(target, { replace: ['g2'] });
+    expect(await client.call('bPut', { k: 2 })).toEqual({ n: 2 });
   });
 });
 
