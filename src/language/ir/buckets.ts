@@ -43,6 +43,14 @@ export function isStrict({ flags }: Channel): boolean {
   return !flags.lossy || !flags.duplicating || flags.ordered;
 }
 
+/** What a member of a group that moves as a whole passes through. `held` is closed too. */
+export const gateStates = ['closed', 'held', 'open'] as const;
+
+/** Returns the name of the channel that has the columns of a request without a sender, and then its sender. */
+export function signedChannelName(request: string): string {
+  return `compart_signed_${request}`;
+}
+
 /** A node delays this request until the strict messages behind it are finished. A taken name gets a number. */
 export const drainChannelName = 'awaitDrain';
 
@@ -66,8 +74,11 @@ export interface TimedRelation {
 export interface MovedTable {
   /** It stays the same in other plans and versions of the program. */
   readonly name: string;
-  /** `declared`: the user has written it. `generated`: it holds timers or messages in flight. */
-  readonly kind: 'declared' | 'generated' | 'sessions';
+  /**
+   * `declared`: the user has written it. `generated`: it holds timers or lossy messages in flight. An
+   * `outbox` holds strict messages, and has the name of their channel.
+   */
+  readonly kind: 'declared' | 'generated' | 'outbox' | 'sessions';
   /** Present if it lists the facts for which a written delay has expired. Its name may then change. */
   readonly delay?: TimedRelation;
   readonly columns: readonly Column[];
@@ -96,13 +107,18 @@ export interface StrictAnswers {
 }
 
 /**
- * A replicated role in the program of one group, or one member of another role. A member without buckets
+ * A replicated role in the program of one group, or one node of another role. A node without buckets
  * is a gate: it has no state, but closes while its group moves.
  */
 export interface MovableRole extends BucketRange {
   readonly name: string;
   /** Absent if the role is replicated. */
   readonly member?: number;
+  /** Present if the role has `parts` or `groups`. `routes` has the keys of each channel to it, as a text. */
+  readonly partition?: {
+    readonly index: number;
+    readonly routes: Readonly<Record<string, string>>;
+  };
   /** False if all its facts are in the bucket `lo`. Its range then moves as a whole. */
   readonly isKeyed: boolean;
   readonly tables: readonly MovedTable[];

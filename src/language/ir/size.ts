@@ -47,13 +47,16 @@ export function staysInGroup(program: Program, channel: Channel): boolean {
   return familyOf(program, channel.to) !== null && !entersFamily(program, channel);
 }
 
+/** Returns the number of processes of a role, without those of its components. */
+export function nodesOf(program: Program, role: string): number {
+  return groupsOf(program, role) * membersOf(program, role) * partitionsOf(program, role);
+}
+
 /** Returns the total number of processes, excluding clients. */
 export function machinesOf(program: Program): number {
-  const processesOf = (role: string): number =>
-    groupsOf(program, role) * membersOf(program, role) * partitionsOf(program, role);
   return program.roles
     .filter((role) => !role.external)
-    .reduce((sum, { name }) => sum + processesOf(name), 0);
+    .reduce((sum, { name }) => sum + nodesOf(program, name), 0);
 }
 
 /** Returns the number of processes of each member that the role belongs to, over all components. */

@@ -16,7 +16,7 @@ import {
   type StrictAnswers,
 } from '../ir/buckets.ts';
 import { binary, call, holds, is, lacks, now, send, unreliable, variables } from '../ir/build.ts';
-import { type Clause, namesReadBy, plainArguments } from '../ir/clause.ts';
+import { type Clause, type Literal, namesReadBy, plainArguments } from '../ir/clause.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
 import { type Expression, int, WILDCARD } from '../ir/expression.ts';
 import { type Keys, keyExpression } from '../ir/partition-key.ts';
@@ -28,6 +28,7 @@ import { typeOf } from '../ir/typing.ts';
 import { separateAggregates } from './aggregates.ts';
 import type { Binding, Expansion, Instance, Module } from './expansion.ts';
 import type { Sessions } from './once.ts';
+import { addOutbox } from './outbox.ts';
 import { addClosing, addSilence, type Closing, muteWhile } from './promises.ts';
 import type { BucketIndex, Replica } from './replicate.ts';
 import { copyName, keyIn, namesOf, type Row, tupleOf } from './rows.ts';
@@ -36,7 +37,7 @@ import { gateInputs } from './trial.ts';
 
 export const bucketTemplates = ['handover', 'transfer', 'moved-sessions', 'inspection'] as const;
 
-/** The buckets of a role. With keys, those are all buckets. A role without a log has one for each member. */
+/** The buckets of a role. With keys, those are all buckets. A role without a log has one for each node. */
 export interface Bucketing extends BucketRange {
   readonly keys: Keys | null;
   /** True if the roles of its group move together. */
@@ -54,6 +55,8 @@ export interface BucketOptions extends Bucketing {
   /** The names that the log will declare. It keeps those that it has in the original. */
   readonly reserved?: readonly string[];
   readonly isByMember?: boolean;
+  /** The strict channels that need an outbox. */
+  readonly loops?: readonly string[];
 }
 
 interface Table extends Pick<MovedTable, 'name' | 'kind' | 'delay'> {
@@ -94,6 +97,8 @@ export class Buckets {
   readonly #closing: Closing | null;
   readonly #answers = new Map<string, StrictAnswers>();
   readonly #redirects = new Map<string, string>();
+  /** The channel of each outbox. */
+  readonly #outboxes = new Map<string, string>();
   readonly #sampler: Readonly<Record<'sampling' | 'sampled', string>>;
 
   constructor(expansion: Expansion, options: BucketOptions) {
@@ -139,6 +144,12 @@ export class Buckets {
   /** The relation that has the bucket of this tick's command. */
   get routed(): string {
     return this.#handover('routed');
+  }
+
+  /** The condition under which a role without keys takes inputs. */
+  get isServing(): readonly Literal[] {
+    const isOwner = holds(this.#handover('isOwner'), []);
+    return this.#closing === null ? [isOwner] : [isOwner, lacks(this.#closing.closed, [])];
   }
 
   /** What a role needs to find the facts of some buckets. A role without keys has only one. */
@@ -240,7 +251,7 @@ export class Buckets {
     const role = expansion.role(this.#role);
     const events = new Set(eventRelations(expansion.program, role));
     // A reply that waits for the disk follows its event by one tick. A guard would cost it the fast path.
-    const { isByMember, keys } = this.#options;
+    const { isByMember, keys, loops = [] } = this.#options;
     if (isByMember) for (const name of echoesOf(role, events)) events.add(name);
     const isOnState = (clause: Clause): boolean =>
       clause.kind === 'send' && !isEventClause(clause, events);
@@ -262,7 +273,15 @@ export class Buckets {
     }
     if (strict.length === 0) return;
     const silent = addSilence(expansion, this.#role, this.#handover, this.#closing);
-    for (const channel of strict) muteWhile(expansion, this.#role, channel, isOnState, silent);
+    const sent = role.clauses.map(({ head }) => head.relation);
+    for (const channel of strict.filter(({ name }) => sent.includes(name))) {
+      if (this.#closing === null || !loops.includes(channel.name)) {
+        muteWhile(expansion, this.#role, channel, isOnState, silent);
+        continue;
+      }
+      const options = { isOnState, silent, held: this.#closing.held, isServing: this.isServing };
+      this.#outboxes.set(addOutbox(expansion, this.#role, channel, options), channel.name);
+    }
   }
 
   /** Hides the commands of other groups' buckets from the role, and redirects their clients. */
@@ -304,12 +323,13 @@ export class Buckets {
     const returned = this.#addReply(`returned_${name}`, from, columns);
     const clauses = [send(returned, sender, args, isRefused)];
     const commands = this.#expansion.program.workload?.commands ?? [];
-    if (commands.some((each) => each.send.relation === name)) {
-      this.#answers.set(name, { returned });
+    const request = this.#expansion.standIns.get(name) ?? name;
+    if (commands.some((each) => each.send.relation === request)) {
+      this.#answers.set(request, { returned });
       return clauses;
     }
     const taken = this.#addReply(`taken_${name}`, from, []);
-    this.#answers.set(name, { returned, taken });
+    this.#answers.set(request, { returned, taken });
     const fixed = this.#options.template('handover').parameterNames.get('fixedBuckets');
     const isManaged = binary({ kind: 'parameter', name: defined(fixed, 'declared') }, '==', int(0));
     const isTaken = [holds(name, args), lacks(foreign, []), is(isManaged)];
@@ -331,16 +351,16 @@ export class Buckets {
     const relations = namesOf(this.#expansion.role(this.#role).relations);
     const declared = namesOf(written.relations);
     return relations
-      .filter((name) => state.includes(name) || spent.has(name))
+      .filter((name) => state.includes(name) || spent.has(name) || this.#outboxes.has(name))
       .map((name) => this.#rowOf(name))
       .filter((row) => this.#keyOf(row) !== undefined)
       .map((row): Table => {
         // Whether the carried facts have a relation of their own depends on the role's other clauses.
         const name = carried.get(row.name) ?? row.name;
-        const delay = spent.get(row.name);
+        const kind = declared.includes(name) ? 'declared' : 'generated';
+        const [delay, channel] = [spent.get(row.name), this.#outboxes.get(row.name)];
         return {
-          name,
-          kind: declared.includes(name) ? 'declared' : 'generated',
+          ...(channel === undefined ? { name, kind } : { name: channel, kind: 'outbox' }),
           ...(delay && declared.includes(delay.relation) && { delay }),
           row: { ...row, bucket: this.#bucketOf(row) },
         };

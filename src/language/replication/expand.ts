@@ -108,7 +108,9 @@ export function expand(
         : null;
       if (bucketing === undefined) return [];
       const state = namesOf(role.relations).filter((name) => isCarried(role, name));
-      return [{ ...bucketing, written: role, template, state, sessions, hasGroups }];
+      return [
+        { ...bucketing, program: written, written: role, template, state, sessions, hasGroups },
+      ];
     });
   for (const { name } of replicated) lowerDefaults(expansion, name);
   for (const { name } of replicated) expansion.program = asOneMember(expansion.program, name);

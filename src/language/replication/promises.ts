@@ -6,7 +6,13 @@
  */
 
 import { at } from '../../base/assert.ts';
-import { drainChannelName, isStrict, type MovableRole, OPERATOR } from '../ir/buckets.ts';
+import {
+  drainChannelName,
+  gateStates,
+  isStrict,
+  type MovableRole,
+  OPERATOR,
+} from '../ir/buckets.ts';
 import {
   binary,
   call,
@@ -32,6 +38,8 @@ import { gateInputs } from './trial.ts';
 export interface Closing {
   /** `()`: the role takes no input, except on the strict channels within its group. */
   readonly closed: string;
+  /** `()`: it is closed, and keeps the messages of its loops in its outboxes. */
+  readonly held: string;
   readonly channels: Pick<MovableRole['channels'], 'turn' | 'drain'>;
   /** The reply to `turn`, which promises that the change will last. */
   readonly acknowledgement: string;
@@ -40,7 +48,7 @@ export interface Closing {
 const [o, id, n, m] = [variable('o'), variable('id'), variable('n'), variable('m')];
 
 /**
- * The move `e` closes a role with the turn `2e`, and opens it with `2e + 1`. The highest turn counts.
+ * The move `e` gives a role the turn `3e` plus the index of one of `gateStates`. The highest turn counts.
  * `inner` are its channels from nodes.
  */
 export function addClosing(
@@ -53,15 +61,18 @@ export function addClosing(
   const { request: turn, reply } = addQuestion(expansion, role, 'turnGate', columns);
   const latest = expansion.addRelation(role, 'gate_turn', columns);
   const closed = expansion.addRelation(role, 'gate_closed', []);
+  const held = expansion.addRelation(role, 'gate_held', []);
   expansion.change(role, ({ relations, initial }) => ({
     relations: relations.map((each) => (each.name === latest ? { ...each, durable: true } : each)),
-    initial: [...initial, { relation: latest, args: [int(1)] }],
+    initial: [...initial, { relation: latest, args: [int(gateStates.indexOf('open'))] }],
   }));
   const isAt = holds(latest, [m]);
+  const state = binary(m, '%', int(gateStates.length));
   expansion.addClauses(role, [
     next(latest, [call('max', n, m)], [holds(turn, [WILDCARD, WILDCARD, n]), isAt]),
     next(latest, [m], [isAt, lacks(turn, [WILDCARD, WILDCARD, WILDCARD])]),
-    now(closed, [], [isAt, is(binary(binary(m, '%', int(2)), '==', int(0)))]),
+    now(closed, [], [isAt, is(binary(state, '!=', int(gateStates.indexOf('open'))))]),
+    now(held, [], [isAt, is(binary(state, '==', int(gateStates.indexOf('held'))))]),
     now(handover('foreign'), [], [holds(handover('routed'), [WILDCARD]), holds(closed, [])]),
   ]);
   const droppable = namesOf(inner.filter((each) => !isStrict(each)));
@@ -74,7 +85,7 @@ export function addClosing(
   const drain = drains && {
     drain: addQuestion(expansion, role, drainChannelName, [], [isAt]).request,
   };
-  return { closed, channels: { turn, ...drain }, acknowledgement: reply };
+  return { closed, held, channels: { turn, ...drain }, acknowledgement: reply };
 }
 
 /** Declares a request of the operator, which the role answers with the request's id. */

@@ -1,53 +1,73 @@
 /**
  * Lets a role without a log move between groups.
  *
- * It obeys the same orders as a group, and its disk stands for the log. Without keys, each member is a
+ * It obeys the same orders as a group, and its disk stands for the log. Without keys, each node is a
  * bucket of its own.
  */
 
 import { at, defined } from '../../base/assert.ts';
 import { reachable } from '../../base/graph.ts';
-import { claimName } from '../../base/unused-name.ts';
-import { isStrict } from '../ir/buckets.ts';
+import { claimName, unusedName } from '../../base/unused-name.ts';
+import { isOperator, isStrict, signedChannelName } from '../ir/buckets.ts';
 import { binary, holds, lacks, next, now, send, variables } from '../ir/build.ts';
 import type { Clause } from '../ir/clause.ts';
 import type { ServiceDesign } from '../ir/design.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
 import { int, variable, variablesOf, WILDCARD } from '../ir/expression.ts';
-import type { Program, Role } from '../ir/program.ts';
+import { printExpression } from '../ir/print/expression.ts';
+import type { Channel, Program, Role } from '../ir/program.ts';
 import {
   channelNamed,
   inboundChannels,
   innerChannels,
   isExternal,
-  isReplicated,
   onceChannels,
   outboundChannels,
+  roleNamed,
 } from '../ir/schema.ts';
 import { senderOf } from '../ir/sender.ts';
-import { membersOf } from '../ir/size.ts';
-import { INT } from '../ir/type.ts';
+import { familyOf, groupKeyOf, membersOf, nodesOf } from '../ir/size.ts';
+import { type Column, INT } from '../ir/type.ts';
 import { lowerDefaults } from './aggregates.ts';
 import { type BucketOptions, Buckets } from './buckets.ts';
 import type { Expansion, Module } from './expansion.ts';
 import { divertSends } from './messages.ts';
+import { loopingChannels } from './outbox.ts';
 import { addGroupCount } from './ports.ts';
 import type { BucketIndex, Replica } from './replicate.ts';
 import { addressedColumns, copyName, namesOf } from './rows.ts';
 import { isCarried } from './state.ts';
-import { delaysAsInputs, timersAsDelays } from './timers.ts';
+import { delaysAsInputs, pauseDelays, timersAsDelays } from './timers.ts';
 
 function rolesWithoutLog({ roles }: Program): readonly Role[] {
   return roles.filter(({ external, log }) => !external && log === undefined);
 }
 
-/** Returns the roles without a log that get buckets: those with state, or else the sequential ones. */
+function hasState(program: Program, { name, clauses, log }: Role): boolean {
+  const carries = clauses.some(({ kind }) => kind === 'next');
+  return log !== undefined || carries || onceChannels(program, name).length > 0;
+}
+
+/**
+ * Returns the roles without a log that get buckets: those with state, or else the sequential ones. A
+ * loop of strict messages adds its senders if none of them has state, because it needs an outbox.
+ */
 export function holdersWithoutLog(program: Program): readonly Role[] {
-  const hasState = ({ name, clauses }: Role): boolean =>
-    clauses.some(({ kind }) => kind === 'next') || onceChannels(program, name).length > 0;
-  const roles = rolesWithoutLog(program);
-  const needsHolder = !isReplicated(program) && !roles.some(hasState);
-  return roles.filter((role) => (needsHolder ? role.sequential : hasState(role)));
+  const needsHolder = !program.roles.some((role) => hasState(program, role));
+  const loops = loopsOf(program, (sender) => hasState(program, sender));
+  return rolesWithoutLog(program).filter(
+    (role) =>
+      (needsHolder ? role.sequential : hasState(program, role)) ||
+      role.clauses.some(({ head }) => loops.includes(head.relation)),
+  );
+}
+
+/** Returns the strict channels that may stay busy in a closed group, although `isHeld` roles send nothing. */
+function loopsOf(program: Program, isHeld: (sender: Role) => boolean): readonly string[] {
+  const closing = namesOf(program.roles.filter((role) => hasState(program, role)));
+  return loopingChannels(program, (sender, channel) =>
+    isStrict(channel) ? isHeld(sender) : closing.includes(channel.to),
+  );
 }
 
 /** Returns the other roles that must close, so that no strict message sets out while its receiver moves. */
@@ -66,8 +86,9 @@ export function gatesOf(program: Program): readonly Role[] {
   );
 }
 
-function isPartitioned({ parts, groups }: Role): boolean {
-  return parts !== null || groups !== undefined;
+/** Checks that a role has one member, and neither `parts` nor `groups`. */
+export function isOneNode(program: Program, role: string): boolean {
+  return membersOf(program, role) === 1 && !isPartitioned(program, role);
 }
 
 /** Checks whether a role sends only in reaction to the strict messages of other nodes. */
@@ -84,20 +105,6 @@ function isRelay(program: Program, role: Role): boolean {
   );
 }
 
-/** Returns why such a role cannot move, or null if it can. */
-export function whyImmovable(program: Program, role: Role): string | null {
-  if (isPartitioned(role)) {
-    return `\`${role.name}\` divides its keys by hand, and not by buckets; remove its \`parts\` or \`groups\``;
-  }
-  const anonymous = inboundChannels(program, role.name).find(
-    (each) =>
-      isExternal(program, each.from) && !each.flags.lossy && senderOf(program, each) === null,
-  );
-  return anonymous === undefined
-    ? null
-    : `a move could not hand a message on \`${anonymous.name}\` back; add a column of the type \`${anonymous.from}\``;
-}
-
 /** Returns why a design needs a log that the role lacks, or null if it does not. */
 export function whyNotWithoutLog(
   written: Program,
@@ -106,7 +113,7 @@ export function whyNotWithoutLog(
 ): string | null {
   if (isBatched) return `\`${role.name}\` has no log that could order batches`;
   if (keys === null) return null;
-  if (membersOf(written, role.name) > 1) return `\`${role.name}\` has several members`;
+  if (!isOneNode(written, role.name)) return `\`${role.name}\` has several members or partitions`;
   const inner = innerChannels(written).find(isStrict);
   if (inner !== undefined)
     return `\`${inner.name}\` has flags, so \`${role.name}\` moves as a whole`;
@@ -118,6 +125,8 @@ export function whyNotWithoutLog(
 }
 
 export interface MemberOptions extends BucketOptions {
+  /** The program as it was written. */
+  readonly program: Program;
   readonly hasGroups: boolean;
 }
 
@@ -128,11 +137,14 @@ export function addMemberBuckets(
   delays: Module,
 ): void {
   const { name } = options.written;
+  const isByMember = options.keys === null;
   lowerDefaults(expansion, name);
+  signRequests(expansion, name);
   const own = namesOf(expansion.role(name).relations);
-  // As messages, timers and delays stop at the gate while the member does not own its bucket.
   timersAsDelays(expansion, name);
-  delaysAsInputs(expansion, name, delays);
+  // With keys, an expiry is a message, which stops at the gate unless the node owns its bucket.
+  const isServing = isByMember ? pauseDelays(expansion, name) : undefined;
+  if (!isByMember) delaysAsInputs(expansion, name, delays);
   // A restart starts all delays again, as it does for the written role.
   expansion.change(name, ({ relations }) => ({
     sequential: true,
@@ -140,7 +152,9 @@ export function addMemberBuckets(
       own.includes(each.name) ? each : { ...each, durable: false },
     ),
   }));
-  const buckets = new Buckets(expansion, { ...options, isByMember: options.keys === null });
+  const loops = options.isGate ? [] : loopsOf(options.program, () => false);
+  const buckets = new Buckets(expansion, { ...options, isByMember, loops });
+  if (isServing !== undefined) expansion.addClauses(name, [now(isServing, [], buckets.isServing)]);
   for (const channel of buckets.acknowledgements) sendAfterFlush(expansion, name, channel);
   const counter = options.keys && countCommands(expansion, name, buckets.routed);
   const all = buckets.inspect({ ports: { entry: name, ...counter } });
@@ -153,15 +167,73 @@ export function addMemberBuckets(
     expansion.movable.push({ ...all, member: 0 });
     return;
   }
-  const last = all.lo + membersOf(expansion.program, name) - 1;
+  const routes = isPartitioned(expansion.program, name) && routeOperator(expansion, name);
+  const nodes = nodesOf(options.program, name);
+  const perMember = nodes / membersOf(options.program, name);
+  const last = all.lo + nodes - 1;
   for (let lo = all.lo; lo <= last; lo++) {
     const hi = lo === last ? all.hi : lo + 1;
     const tables = all.tables.map((each) => ({ ...each, bucket: each.bucket && int(lo) }));
     const inputs = Object.fromEntries(Object.keys(all.inputs).map((input) => [input, int(lo)]));
-    const member = { ...all, member: lo - all.lo, lo, hi, tables, inputs };
+    const [member, index] = [Math.floor((lo - all.lo) / perMember), (lo - all.lo) % perMember];
+    const node = { ...all, member, ...(routes && { partition: { index, routes } }) };
     expansion.movable.push(
-      options.isGate ? { ...member, lo: 0, hi: 0, tables: [], inputs: {} } : member,
+      options.isGate
+        ? { ...node, lo: 0, hi: 0, tables: [], inputs: {} }
+        : { ...node, lo, hi, tables, inputs },
     );
+  }
+}
+
+function isPartitioned(program: Program, role: string): boolean {
+  return roleNamed(program, role)?.parts !== null || familyOf(program, role) !== null;
+}
+
+/** Lets the id of an operator's request select a node. Returns the keys of the role's other channels. */
+function routeOperator(expansion: Expansion, role: string): Record<string, string> {
+  const { program } = expansion;
+  const inbound = inboundChannels(program, role);
+  const [id, { parts }] = [variable('id'), expansion.role(role)];
+  const keys = {
+    route: parts === null ? [] : [id],
+    ...(familyOf(program, role) !== null && { group: binary(id, '/', parts ?? int(1)) }),
+  };
+  const channels = program.channels.map((each) =>
+    inbound.includes(each) && isOperator(each.from) ? { ...each, ...keys } : each,
+  );
+  expansion.program = { ...program, channels };
+  const textOf = (channel: Channel): string =>
+    [groupKeyOf(program, channel) ?? [], channel.route].flat().map(printExpression).join(', ');
+  const written = inbound.filter(({ name }) => !expansion.added.has(name));
+  return Object.fromEntries(written.map((each) => [each.name, textOf(each)]));
+}
+
+/** A move must hand a request back if it may not be lost. One without a sender gets a twin that names it. */
+function signRequests(expansion: Expansion, role: string): void {
+  for (const channel of inboundChannels(expansion.program, role)) {
+    const { program } = expansion;
+    const { name, from, columns, flags } = channel;
+    if (!isExternal(program, from) || flags.lossy || senderOf(program, channel) !== null) continue;
+    const either = expansion.addStandIn(role, 'any', name, columns);
+    expansion.readInstead(role, name, either);
+    const sender: Column = {
+      name: unusedName('sender', new Set(namesOf(columns))),
+      type: { kind: 'id', role: from },
+    };
+    const signed = {
+      ...channel,
+      name: expansion.claim(signedChannelName(name)),
+      columns: [...columns, sender],
+      dependencies: [],
+    };
+    expansion.standIns.set(signed.name, name);
+    expansion.program = { ...expansion.program, channels: [...program.channels, signed] };
+    const args = variables(namesOf(columns));
+    const clauses = [
+      now(either, args, [holds(name, args)]),
+      now(either, args, [holds(signed.name, [...args, WILDCARD])]),
+    ];
+    expansion.addClauses(role, clauses, name);
   }
 }
 

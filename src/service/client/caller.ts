@@ -20,6 +20,7 @@ import { RequestIds } from './request-ids.ts';
 import { Router, type RouterOptions } from './router.ts';
 import { isSpread, type ServiceNode, type Session } from './service.ts';
 
+/** An upgrade of a managed deployment replaces the fields, and keeps the object. */
 export interface CompiledSession extends Omit<Session, 'open' | 'ack'> {
   readonly open: Endpoint;
   readonly ack: Endpoint | undefined;
@@ -32,7 +33,7 @@ export interface CallerOptions {
   /** Present for a managed deployment, whose router then takes the place of `connections`. */
   readonly routing: Pick<RouterOptions, 'directory' | 'functions' | 'onService'> | undefined;
   readonly nextId: () => number | null;
-  /** An upgrade of a managed deployment may add to them. */
+  /** An upgrade of a managed deployment may change them. */
   readonly sessions: readonly CompiledSession[];
   /** The most calls, and the most bytes of them, that may wait for a client id. */
   readonly queueMax: number;
@@ -45,6 +46,8 @@ export interface CallerOptions {
 
 export interface Request extends Prepared {
   readonly endpoint: Endpoint;
+  /** Present for a `once` request. */
+  readonly session: CompiledSession | undefined;
   readonly timeoutMs: number;
   /** The only member that may get the request, or null to let the caller choose. */
   readonly member: number | null;
@@ -113,9 +116,8 @@ export class Caller {
   readonly #clock: Clock;
   readonly #prng: Prng;
   readonly #connections: Connections;
-  /** By the position of the session. */
-  readonly #requestIds = new Map<number, RequestIds>();
-  readonly #receipts = new Map<number, Receipts>();
+  readonly #requestIds = new Map<CompiledSession, RequestIds>();
+  readonly #receipts = new Map<CompiledSession, Receipts>();
   /**
    * The calls that have a client id, by its offset in the range. A map that loses and gains an entry
    * for each call would keep all of them alive until the next full garbage collection.
@@ -225,36 +227,42 @@ export class Caller {
     return this.#calls.filter((call) => call !== undefined);
   }
 
-  #requestIdsOf(session: number): RequestIds {
+  #requestIdsOf(session: CompiledSession): RequestIds {
     const known = this.#requestIds.get(session);
     if (known !== undefined) return known;
-    const ids = this.#requestIdsFrom(at(this.#options.sessions, session).open);
+    const ids = this.#requestIdsFrom(session);
     this.#requestIds.set(session, ids);
     return ids;
   }
 
   /** Opening a session is no request of its client, so it borrows no client id. */
-  #requestIdsFrom(open: Endpoint): RequestIds {
+  #requestIdsFrom(session: CompiledSession): RequestIds {
+    const { receivers, retryMs } = session.open.channel;
     return new RequestIds({
-      members: open.channel.receivers.length,
-      retryMs: defined(open.channel.retryMs, 'opening a session is retried'),
-      firstMember: () => open.preferred.member,
+      members: receivers.length,
+      retryMs: defined(retryMs, 'opening a session is retried'),
+      firstMember: () => session.open.preferred.member,
       drawNonce: () => this.#prng.below(2 ** 48),
       send: (member, nonce) => {
+        const { open } = session;
         const fact: Value[] = [];
         const partition = open.complete(fact, this.#options.range.first, nonce) ?? 0;
-        const isSent = this.#connections.sendTo(open.nodeOf(member, partition), open.codec, fact);
+        const isSent = this.#connections.sendTo(
+          open.nodeOf(member % open.channel.receivers.length, partition),
+          open.codec,
+          fact,
+        );
         if (isSent) this.#silentSince ??= this.#clock.now();
         return isSent;
       },
     });
   }
 
-  #receiptsOf(session: number): Receipts {
+  #receiptsOf(session: CompiledSession): Receipts {
     const known = this.#receipts.get(session);
     if (known !== undefined) return known;
     const send = (client: number, id: number): boolean => {
-      const { ack } = at(this.#options.sessions, session);
+      const { ack } = session;
       if (ack === undefined) return true;
       const { receivers } = ack.channel;
       const reaches = (group: number): boolean =>
@@ -278,14 +286,14 @@ export class Caller {
 
   /** Gives the call its request id and sends it, or leaves it to wait for one. */
   #number(call: Call): void {
-    const { endpoint, fact, member, isProbe, keyId } = call.request;
+    const { endpoint, session, fact, member, isProbe, keyId } = call.request;
     const { channel, preferred } = endpoint;
     call.member =
       member ?? (isSpread(channel) ? this.#prng.below(channel.receivers.length) : preferred.member);
     call.firstMember = call.member;
     if (keyId !== null) call.id = keyId;
-    else if (isProbe || channel.session === undefined) call.id = this.#options.nextId();
-    else call.id = this.#requestIdsOf(channel.session).take(this.#clock.now());
+    else if (isProbe || session === undefined) call.id = this.#options.nextId();
+    else call.id = this.#requestIdsOf(session).take(this.#clock.now());
     if (call.id === null) {
       this.#failIfRefused(call);
       return;
@@ -319,10 +327,11 @@ export class Caller {
     call.dueAt = 0;
     if (call.request.isAbandoned?.()) return;
     if (retryMs === null && until.length > 0 && this.#isConnecting()) return;
+    const origin = { client: call.client, only: call.request.member };
     for (let skipped = 0; skipped < choicesOf(call); skipped++) {
       const member = (call.member + skipped) % receivers.length;
       const node = endpoint.nodeOf(member, call.partition);
-      if (!this.#connections.sendTo(node, endpoint.codec, fact, call.request.member)) continue;
+      if (!this.#connections.sendTo(node, endpoint.codec, fact, origin)) continue;
       if (call.attempts > 0) this.retries += 1;
       call.attempts += 1;
       call.member = member;
@@ -376,7 +385,7 @@ export class Caller {
         )
       : null;
     if (call !== undefined && result !== null) {
-      const { session } = call.request.endpoint.channel;
+      const { session } = call.request;
       // Another process may repeat an idempotency key, so that reply must stay.
       if (session !== undefined && call.id !== null && call.request.keyId === null) {
         this.#receiptsOf(session).note(client, call.id, fact);
@@ -385,13 +394,12 @@ export class Caller {
       this.#succeed(call, result);
       return;
     }
-    const session = this.#options.sessions.findIndex(
+    const session = this.#options.sessions.find(
       ({ opened, error }) => channel === opened || channel === error,
     );
-    if (session === -1) this.#options.onUnmatched(channel, fact);
-    else if (channel === at(this.#options.sessions, session).opened) this.#opened(session, fact);
-    else if (call?.request.endpoint.channel.session === session)
-      this.#rejected(call, session, fact);
+    if (session === undefined) this.#options.onUnmatched(channel, fact);
+    else if (channel === session.opened) this.#opened(session, fact);
+    else if (call?.request.session === session) this.#rejected(call, session, fact);
   }
 
   #noteReply(call: Call): void {
@@ -399,14 +407,14 @@ export class Caller {
     if (call.member !== call.firstMember) call.request.endpoint.preferred.member = call.member;
   }
 
-  #opened(session: number, fact: Fact): void {
+  #opened(session: CompiledSession, fact: Fact): void {
     if (!this.#requestIdsOf(session).receive(fact, this.#clock.now())) return;
     this.#silentSince = null;
     for (const call of this.#openCalls()) if (call.id === null) this.#number(call);
   }
 
   /** Handles `session_error`, which may also answer a late copy of an earlier request. */
-  #rejected(call: Call, session: number, [id, reason]: Fact): void {
+  #rejected(call: Call, session: CompiledSession, [id, reason]: Fact): void {
     if (call.id === null || call.id !== id) return;
     this.#noteReply(call);
     const { name } = call.request.endpoint.channel;

@@ -99,6 +99,8 @@ export class Client<Typed extends Operations = Operations> {
   #service: Service<Typed>;
   readonly #directory: Directory | undefined;
   readonly #sessions: CompiledSession[] = [];
+  /** By the name of each `once` request. */
+  readonly #sessionsByRequest = new Map<string, CompiledSession>();
   readonly #clock: Clock;
   readonly #wallMs: () => number;
   readonly #timeoutMs: number;
@@ -120,7 +122,7 @@ export class Client<Typed extends Operations = Operations> {
     this.#timeoutMs = settings.timeoutMs ?? defaults.timeoutMs;
     this.#callerName = settings.caller ?? 'anonymous';
     this.#ranges = ranges;
-    this.#compile(functions);
+    this.#compile(service, functions, true);
     const addresses = service.nodes.map(({ name }) => addressOf(name));
     const connections = {
       plan: service.plan,
@@ -137,11 +139,8 @@ export class Client<Typed extends Operations = Operations> {
     };
     const directory = readContacts && new Directory(connections, readContacts);
     this.#directory = directory;
-    const onService = (latest: Service): void => {
-      if (!settings.followsUpgrades) return;
-      this.#service = latest as Service<Typed>;
-      this.#compile(functions);
-    };
+    const onService = (latest: Service): void =>
+      this.#compile(latest, functions, settings.followsUpgrades === true);
     for (const range of ranges) {
       const caller = new Caller({
         range,
@@ -278,8 +277,8 @@ export class Client<Typed extends Operations = Operations> {
     for (const watcher of this.#watchers) watcher();
   }
 
-  #compile(functions: ExternalFunctions): void {
-    const { service } = this;
+  /** Takes on the sessions of a service, and if `takesRequests`, its requests too. */
+  #compile(service: Service, functions: ExternalFunctions, takesRequests: boolean): void {
     const preferences = new Map<string, { member: number }>();
     const endpointOf = (channel: RequestChannel): Endpoint => {
       // Channels to the same nodes learn from each other's failovers.
@@ -289,13 +288,23 @@ export class Client<Typed extends Operations = Operations> {
       preferences.set(receivers, preferred);
       return new Endpoint(service, channel, { functions, preferred });
     };
+    // A new version may reorder and rename the sessions, so only their requests identify them.
+    const known = new Map(this.#sessionsByRequest);
+    this.#sessionsByRequest.clear();
+    this.#sessions.length = 0;
+    for (const [index, { open, ack, ...replies }] of (service.sessions ?? []).entries()) {
+      const requests = service.requests.filter(({ session }) => session === index);
+      const [earlier = {}] = requests.flatMap(({ name }) => known.get(name) ?? []);
+      const endpoints = { open: endpointOf(open), ack: ack && endpointOf(ack) };
+      const session = Object.assign(earlier, replies, endpoints);
+      this.#sessions.push(session);
+      for (const { name } of requests) this.#sessionsByRequest.set(name, session);
+    }
+    if (!takesRequests) return;
+    this.#service = service as Service<Typed>;
     this.#endpoints.clear();
     for (const channel of service.requests) {
       this.#endpoints.set(publicName(channel), endpointOf(channel));
-    }
-    for (const [index, session] of (service.sessions ?? []).entries()) {
-      const { open, ack } = session;
-      this.#sessions[index] = { ...session, open: endpointOf(open), ack: ack && endpointOf(ack) };
     }
   }
 
@@ -330,6 +339,7 @@ export class Client<Typed extends Operations = Operations> {
       fact,
       bytes,
       endpoint,
+      session: this.#sessionsByRequest.get(endpoint.channel.name),
       timeoutMs,
       member,
       isProbe,

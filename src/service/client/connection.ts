@@ -42,8 +42,14 @@ export interface ClientCodec extends MessageCodec {
 /** What a caller needs: `NodeConnections` for a fixed deployment, or a `Router` for a managed one. */
 export interface Connections
   extends Pick<NodeConnections, 'isReady' | 'isOpen' | 'problemOf' | 'reconnect' | 'close'> {
-  /** A router chooses the member itself, unless the call has named the `only` one. */
-  sendTo(node: number, codec: ClientCodec, fact: Fact, only?: number | null): boolean;
+  sendTo(node: number, codec: ClientCodec, fact: Fact, origin?: Origin): boolean;
+}
+
+/** What a router needs to know of the call that sends a request. */
+export interface Origin {
+  readonly client: number;
+  /** The only member that may get it, or null to let the router choose. */
+  readonly only: number | null;
 }
 
 /** A node to connect to. `index` is its position in `addresses`, and identifies it in callbacks. */

@@ -1,5 +1,5 @@
 import { clientFacingNodes, type Topology, wireTopology } from '../../engine/exec/topology.ts';
-import { isOperator, type MovableRole } from '../../language/ir/buckets.ts';
+import { isOperator, type MovableRole, signedChannelName } from '../../language/ir/buckets.ts';
 import type { Atom } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
 import {
@@ -72,13 +72,21 @@ export function describeService(
     return requestOf(topology, channel, channelOf(channel, channel.from), candidates);
   };
   const ofSessions = sessions.flatMap(({ open, opened, error, ack }) => [open, opened, error, ack]);
-  const isOwn = (channel: Channel): boolean => !ofSessions.includes(channel);
+  const signedOf = ({ name }: Channel) => channelNamed(program, signedChannelName(name));
+  const generated = [...ofSessions, ...inputs.map(signedOf)];
+  const isOwn = (channel: Channel): boolean => !generated.includes(channel);
   const retryMs = program.workload?.retryMs ?? sessionRetryMs;
   const requests = inputs.filter(isOwn).map((channel): RequestChannel => {
     const method = source?.methods.get(channel.name);
     const receipt = answers.get(channel.name)?.taken;
     const described = describe(channel, outputs.filter(isOwn));
-    const request = { ...described, ...(method && { method }), ...(receipt && { receipt }) };
+    const signed = signedOf(channel);
+    const request = {
+      ...described,
+      ...(method && { method }),
+      ...(receipt && { receipt }),
+      ...(signed && { signed: channelOf(signed, signed.from) }),
+    };
     const session = sessions.findIndex(({ error }) => mayReject(program, request, error));
     const isAtMostOnce = !channel.flags.duplicating;
     if (session === -1) return { ...request, ...(isAtMostOnce && { isAtMostOnce }) };

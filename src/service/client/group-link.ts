@@ -2,6 +2,9 @@
 
 import { at, defined } from '../../base/assert.ts';
 import type { Prng } from '../../base/prng.ts';
+import type { ExternalFunctions } from '../../engine/exec/functions.ts';
+import { partitionOf } from '../../engine/exec/route.ts';
+import { compilePartitionKey } from '../../engine/exec/topology.ts';
 import type { Fact } from '../../engine/exec/value.ts';
 import type { ClientRange } from '../wire/identity.ts';
 import { defaultWireLimits } from '../wire/limits.ts';
@@ -10,7 +13,13 @@ import { type Contact, groupName } from './catalog.ts';
 import { type ClientCodec, NodeConnections, type NodeConnectionsOptions } from './connection.ts';
 import { codecOf } from './endpoint.ts';
 import { ClientError } from './errors.ts';
-import { firstMemberOf, isSpread } from './service.ts';
+import {
+  declarationsOf,
+  firstMemberOf,
+  isSpread,
+  type RequestChannel,
+  type Service,
+} from './service.ts';
 
 /** The effects that connections need. */
 export interface Network extends Pick<NodeConnectionsOptions, 'onNodeTime'> {
@@ -27,7 +36,9 @@ export interface Returned {
   readonly fact: Fact;
 }
 
-export interface LinkEvents {
+export interface LinkOptions {
+  /** The `extern` functions that the keys of partitions call. */
+  readonly functions?: ExternalFunctions;
   readonly onAnswer: (client: number, channel: string, fact: Fact, node: number) => void;
   /** The group does not serve the bucket of a request that this client has sent. It returns a strict one. */
   readonly onRedirect: (client: number, returned: Returned | null) => void;
@@ -36,8 +47,12 @@ export interface LinkEvents {
 
 export interface LinkChannel {
   readonly codec: ClientCodec;
-  /** The node of each member that receives it. */
-  readonly nodes: readonly number[];
+  /** Present if the sender can follow the columns. */
+  readonly signed: ClientCodec | undefined;
+  /** The nodes that receive it, by member and then by partition. */
+  readonly nodes: readonly (readonly number[])[];
+  /** Returns -1 if there is no such member, or the key is undefined. */
+  readonly nodeOf: (member: number, fact: Fact) => number;
   readonly isSpread: boolean;
 }
 
@@ -54,18 +69,13 @@ export class GroupLink {
   #triedHomeAt = 0;
   readonly #names: readonly string[];
 
-  constructor(network: Network, contact: Contact, range: ClientRange, events: LinkEvents) {
+  constructor(network: Network, contact: Contact, range: ClientRange, options: LinkOptions) {
     const { service, roles, gates = [], facing } = contact.interface;
     const names = facing[range.role] ?? [];
     const ofSessions = service.sessions?.flatMap(({ open, ack }) => (ack ? [open, ack] : [open]));
     const requests = [...service.requests, ...(ofSessions ?? [])];
     for (const each of requests.filter(({ role }) => role === range.role)) {
-      const nodes = each.receivers.map((parts) => names.indexOf(at(parts, 0)));
-      this.channels.set(each.name, {
-        codec: codecOf(service, each),
-        nodes,
-        isSpread: isSpread(each),
-      });
+      this.channels.set(each.name, linkChannel(service, each, names, options.functions ?? {}));
       if (each.toBatchers) this.#home = firstMemberOf(each, range.first);
     }
     this.preferred = this.#home ?? 0;
@@ -86,11 +96,13 @@ export class GroupLink {
       limits: { ...defaultWireLimits, redialMaxMs: 250 },
       onAnswer: (client, channel, fact, node) => {
         const request = requestOf.get(channel);
-        if (request !== undefined) events.onRedirect(client, { channel: request, fact });
-        else if (redirects.has(channel)) events.onRedirect(client, null);
-        else events.onAnswer(client, channel, fact, node);
+        if (request !== undefined) {
+          const unsigned = this.channels.get(request)?.signed ? fact.slice(0, -1) : fact;
+          options.onRedirect(client, { channel: request, fact: unsigned });
+        } else if (redirects.has(channel)) options.onRedirect(client, null);
+        else options.onAnswer(client, channel, fact, node);
       },
-      onChange: events.onChange,
+      onChange: options.onChange,
     });
   }
 
@@ -110,12 +122,26 @@ export class GroupLink {
   }
 
   /** Sends to the first connected member from `first` on. Returns that member, or -1 if there is none. */
-  send({ codec, nodes }: LinkChannel, first: number, fact: Fact): number {
-    for (let skipped = 0; skipped < nodes.length; skipped++) {
-      const member = (first + skipped) % nodes.length;
-      if (this.connections.sendTo(nodes[member] as number, codec, fact)) return member;
+  send(channel: LinkChannel, first: number, fact: Fact, client?: number): number {
+    const members = channel.nodes.length;
+    for (let skipped = 0; skipped < members; skipped++) {
+      const member = (first + skipped) % members;
+      if (this.sendTo(channel, member, fact, client)) return member;
     }
     return -1;
+  }
+
+  /** Returns false if the member cannot be reached. */
+  sendTo(
+    { codec, signed, nodeOf }: LinkChannel,
+    member: number,
+    fact: Fact,
+    client?: number,
+  ): boolean {
+    const node = nodeOf(member, fact);
+    if (signed === undefined || client === undefined)
+      return this.connections.sendTo(node, codec, fact);
+    return this.connections.sendTo(node, signed, [...fact, client]);
   }
 
   /** Returns null if each role has a connected member, or else why one has none. */
@@ -128,10 +154,35 @@ export class GroupLink {
   }
 }
 
+/** `names` are those of the link's nodes. */
+function linkChannel(
+  service: Service,
+  request: RequestChannel,
+  names: readonly string[],
+  functions: ExternalFunctions,
+): LinkChannel {
+  const { receivers, columns, key, signed } = request;
+  const nodes = receivers.map((parts) => parts.map((name) => names.indexOf(name)));
+  const keyOf = compilePartitionKey(declarationsOf(service), { columns, route: key }, functions);
+  const partitions = at(nodes, 0).length;
+  return {
+    codec: codecOf(service, request),
+    signed: signed && codecOf(service, signed),
+    nodes,
+    nodeOf: (member, fact) => {
+      const values = partitions === 1 ? fact : keyOf(fact);
+      return (values && nodes[member]?.[partitionOf(values, partitions)]) ?? -1;
+    },
+    isSpread: isSpread(request),
+  };
+}
+
 export interface Question {
   readonly timeoutMs: number;
   /** The only member to ask. It gets the request once. By default, the members get it in turn. */
   readonly member?: number | undefined;
+  /** The partition of that member. The default is 0. */
+  readonly part?: number | undefined;
   /** Gets each reply, and returns true for the last. By default, that is the first. */
   readonly isComplete?: (channel: string, columns: Fact) => boolean;
 }
@@ -186,20 +237,23 @@ export class GroupClient {
   }
 
   /** Resolves with the columns of the reply after its id. Rejects with `ClientError`. */
-  ask(name: string, columns: Fact, { timeoutMs, member, isComplete }: Question): Promise<Fact> {
+  ask(name: string, columns: Fact, question: Question): Promise<Fact> {
+    const { timeoutMs, member, part = 0, isComplete } = question;
     if (this.#isClosed) return Promise.reject(new ClientError('closed', 'the client is closed'));
     const { link } = this;
     const channel = this.channel(name);
-    const id = this.#nextId++;
+    // The id is the key of the partition.
+    const id = this.#nextId++ * at(channel.nodes, 0).length + part;
     const fact = [this.#self, id, ...columns];
     const began = this.#clock.now();
     let asked = link.preferred - 1;
+    const node = member === undefined ? null : at(at(channel.nodes, member), part);
     let only: number | null = null;
     let cancelRetry = (): void => undefined;
     const attempt = (): void => {
-      if (member === undefined) asked = link.send(channel, asked + 1, fact);
-      else if (link.connections.sendTo(at(channel.nodes, member), channel.codec, fact)) {
-        only = at(channel.nodes, member);
+      if (node === null) asked = link.send(channel, asked + 1, fact);
+      else if (link.connections.sendTo(node, channel.codec, fact)) {
+        only = node;
         return;
       }
       const isSent = member === undefined && asked !== -1;

@@ -14,11 +14,11 @@ import { sessionChannelNames } from '../../language/ir/sessions.ts';
 import type { ClientRange } from '../wire/identity.ts';
 import { backoffMs } from './backoff.ts';
 import type { Contact, GroupInterface, Listing } from './catalog.ts';
-import type { ClientCodec, Connections } from './connection.ts';
+import type { ClientCodec, Connections, Origin } from './connection.ts';
 import { addressKey, type Directory } from './directory.ts';
 import { valueAt } from './endpoint.ts';
 import { ClientError } from './errors.ts';
-import { GroupLink, type LinkEvents, type Returned } from './group-link.ts';
+import { GroupLink, type LinkOptions, type Returned } from './group-link.ts';
 import { declarationsOf, type Path, type RequestChannel, type Service } from './service.ts';
 
 /** How often the directory is read: normally, and while a request has no group. */
@@ -26,7 +26,7 @@ export const pollMs = 1000;
 const urgentPollMs = 20;
 const urgentPollMaxMs = 250;
 
-export interface RouterOptions extends Omit<LinkEvents, 'onRedirect'> {
+export interface RouterOptions extends Pick<LinkOptions, 'onAnswer' | 'onChange'> {
   readonly directory: Directory;
   readonly range: ClientRange;
   readonly functions: ExternalFunctions;
@@ -38,6 +38,8 @@ export interface RouterOptions extends Omit<LinkEvents, 'onRedirect'> {
 interface Sent {
   readonly codec: Pick<ClientCodec, 'name' | 'signature'>;
   readonly fact: Fact;
+  /** Undefined if no group can tell who has sent it. */
+  readonly client: number | undefined;
   readonly only: number | null;
   link: GroupLink | null;
   member: number;
@@ -47,6 +49,7 @@ interface Sent {
 
 interface Route {
   readonly client: Path | null;
+  readonly isSigned: boolean;
   readonly bucketOf: (fact: Fact) => Fact | null;
   readonly isAtMostOnce: boolean;
 }
@@ -88,13 +91,24 @@ export class Router implements Connections {
   }
 
   /** A call with the same `fact` as the client's previous one is a retry, and goes to the next member. */
-  sendTo(_: number, codec: Sent['codec'], fact: Fact, only: number | null = null): boolean {
+  sendTo(_: number, codec: Sent['codec'], fact: Fact, origin?: Origin): boolean {
     if (codec.name.startsWith(sessionChannelNames.ack)) return this.#sendToAll(codec.name, fact);
-    const place = this.#routes.get(codec.name)?.client;
-    const client = place ? (valueAt(fact, place) as number) : undefined;
+    const route = this.#routes.get(codec.name);
+    const signer = route?.isSigned ? origin?.client : undefined;
+    const client = route?.client ? (valueAt(fact, route.client) as number) : signer;
+    const only = origin?.only ?? null;
     const earlier = client === undefined ? undefined : this.#sent.get(client);
     if (earlier?.fact === fact) return this.#send(earlier);
-    const sent = { codec, fact, only, link: null, member: 0, isRetried: false, isAnswered: false };
+    const sent = {
+      codec,
+      fact,
+      client,
+      only,
+      link: null,
+      member: 0,
+      isRetried: false,
+      isAnswered: false,
+    };
     if (!this.#send(sent)) return false;
     if (client !== undefined) this.#sent.set(client, sent);
     return true;
@@ -121,7 +135,7 @@ export class Router implements Connections {
   }
 
   #send(sent: Sent): boolean {
-    const { codec, fact } = sent;
+    const { codec, fact, client } = sent;
     const route = this.#routes.get(codec.name);
     const link = this.#owners[route?.bucketOf(fact)?.[0] as number];
     const channel = link?.channels.get(codec.name);
@@ -134,13 +148,13 @@ export class Router implements Connections {
     sent.link = link;
     if (sent.only !== null) {
       sent.member = sent.only;
-      return link.connections.sendTo(channel.nodes[sent.only] ?? -1, channel.codec, fact);
+      return link.sendTo(channel, sent.only, fact, client);
     }
     // Without a client id, no retry would be recognized and go elsewhere.
-    const isSpread = channel.isSpread || route?.client === null;
+    const isSpread = channel.isSpread || client === undefined;
     const { prng, clock } = this.#options.directory.network;
     const first = isSpread ? prng.below(channel.nodes.length) : link.firstMember(clock.now());
-    sent.member = link.send(channel, sent.isRetried ? sent.member + 1 : first, fact);
+    sent.member = link.send(channel, sent.isRetried ? sent.member + 1 : first, fact, client);
     return sent.member !== -1;
   }
 
@@ -205,24 +219,26 @@ export class Router implements Connections {
     const buckets = new Map(roles.flatMap(({ inputs }) => Object.entries(inputs)));
     // Opening a session is not the latest request of the client whose id it uses.
     const opens = (service.sessions ?? []).map(({ open }) => ({ ...open, client: null }));
-    for (const { name, columns, client, isAtMostOnce = false } of [...service.requests, ...opens]) {
+    for (const request of [...service.requests, ...opens]) {
+      const { name, columns, client, signed, isAtMostOnce = false } = request;
       const route = [buckets.get(name) ?? int(0)];
       const bucketOf = compilePartitionKey(
         declarationsOf(service),
         { columns, route },
         this.#options.functions,
       );
-      this.#routes.set(name, { client, bucketOf, isAtMostOnce });
+      this.#routes.set(name, { client, isSigned: signed !== undefined, bucketOf, isAtMostOnce });
     }
     this.#newest = newest;
     this.#options.onService?.(asOneNode(service));
   }
 
   #linkTo(contact: Contact): GroupLink {
-    const { directory, range, onAnswer } = this.#options;
+    const { directory, range, functions, onAnswer } = this.#options;
     const known = this.#links.get(addressKey(contact));
     if (known !== undefined) return known;
     const link: GroupLink = new GroupLink(directory.network, contact, range, {
+      functions,
       onAnswer: (client, channel, fact, node) => {
         const sent = this.#sent.get(client);
         if (sent?.link === link) {
@@ -254,7 +270,7 @@ export class Router implements Connections {
 
   #handleChange(link: GroupLink, node: number, problem: string | null): void {
     for (const sent of problem === null ? [] : this.#sent.values()) {
-      const receiver = link.channels.get(sent.codec.name)?.nodes[sent.member];
+      const receiver = link.channels.get(sent.codec.name)?.nodeOf(sent.member, sent.fact);
       const isLost = sent.link === link && receiver === node && !sent.isAnswered;
       if (isLost && !this.#isAtMostOnce(sent)) this.#send(sent);
     }

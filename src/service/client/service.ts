@@ -67,6 +67,8 @@ export interface RequestChannel extends ServiceChannel {
   readonly isAtMostOnce?: true;
   /** The reply without columns by which a managed group says that it has taken the request. */
   readonly receipt?: string;
+  /** Present if the request names no sender. A managed group takes it with the sender as its last column. */
+  readonly signed?: ServiceChannel;
   /** Present for a `once` request: the position of its session in `Service.sessions`. */
   readonly session?: number;
   /** Present if the client id selects the group, so that two client ids share no session. */

@@ -18,7 +18,7 @@ import { spread } from './assignment.ts';
 import { intentOf } from './change.ts';
 import type { Row } from './group-operator.ts';
 import { close, open } from './move.ts';
-import { Refusal, type Release } from './release.ts';
+import { outboxesOf, placeOf, Refusal, type Release } from './release.ts';
 import { footprintsOf, requireHosts, requireRoom } from './room.ts';
 import { readAllBuckets } from './snapshots.ts';
 import { bucketsOfRows, conversionOf, requireSameProgram } from './upgrade.ts';
@@ -60,7 +60,9 @@ export async function takeBackup(admin: Admin): Promise<Backup> {
   for (const role of release.roles) {
     const parts = await readAllBuckets(admin, release, role, requireRelease);
     snapshots += parts.length;
-    rows.push(parts.flat());
+    // An outbox has rows only during a move, and a backup has no messages.
+    const outboxes = outboxesOf(role);
+    rows.push(parts.flat().filter(([table]) => !outboxes.includes(table)));
   }
   return { release, rows, snapshots, revoked: (await admin.read()).catalog.revoked };
 }
@@ -161,7 +163,12 @@ export async function planRestoration(
       before.catalog.room,
       to,
     );
-    return { rows, kept: conversion.kept(rows), notes: conversion.changes };
+    // The messages of the start go on, as they would after a restart.
+    return {
+      rows,
+      kept: [...conversion.kept(rows), ...outboxesOf(role)],
+      notes: conversion.changes,
+    };
   });
   const roles = await Promise.all(converted);
   const rows = roles.map((each) => each.rows);
@@ -178,10 +185,7 @@ export async function planRestoration(
 /** An earlier compiler may have divided the buckets among the same roles in another way. */
 function withBucketsOf(to: Release, { release, rows }: Backup): Pick<Backup, 'release' | 'rows'> {
   const parts = release.roles.map((role, index) => {
-    const { lo, hi } =
-      to.roles.find(
-        ({ name, member = 0 }) => name === role.name && member === (role.member ?? 0),
-      ) ?? role;
+    const { lo, hi } = to.roles.find((each) => placeOf(each) === placeOf(role)) ?? role;
     return { role: { ...role, lo, hi }, rows: at(rows, index) };
   });
   parts.sort((a, b) => a.role.lo - b.role.lo);
@@ -233,10 +237,7 @@ export async function restore(admin: Admin, restoration: Restoration): Promise<v
   const first = at(ownIn(await admin.read()), 0);
   const closing = await admin.closingIn(first);
   await Promise.all(closing.map((each) => each.latestMove(startMs)));
-  await close(admin, first.id, closing, loadEpoch).catch((thrown) => {
-    // A backup has no messages, so those of the start may go on, as they would after a restart.
-    if (!(thrown instanceof Refusal)) throw thrown;
-  });
+  await close(admin, first.id, closing, loadEpoch);
   for (const [index, role] of restoration.release.roles.entries()) {
     await load(admin, restoration, { role, index, owners, groups: ownIn(await admin.read()) });
   }

@@ -3,10 +3,10 @@
 import { at, defined } from '../../base/assert.ts';
 import { groupBy, sum } from '../../base/collections.ts';
 import type { Fact, Value } from '../../engine/exec/value.ts';
-import type { MovableRole } from '../../language/ir/buckets.ts';
+import { bucketCount, gateStates, type MovableRole } from '../../language/ir/buckets.ts';
 import { groupName, type Move } from '../client/catalog.ts';
 import { ClientError } from '../client/errors.ts';
-import type { GroupClient } from '../client/group-link.ts';
+import type { GroupClient, Question } from '../client/group-link.ts';
 
 /** The variants of `Phase`, in their order. */
 const phases = ['cancelled', 'copying', 'released', 'dropped', 'receiving', 'adopted'] as const;
@@ -56,12 +56,12 @@ export class GroupOperator {
   /** Resolves with the group's latest move afterwards. An adoption leaves the tables `kept` alone. */
   async order(
     phase: Phase,
-    { epoch, lo, hi }: Omit<Move, 'source' | 'target'>,
+    { epoch, ...range }: Omit<Move, 'source' | 'target'>,
     kept: readonly string[] = [],
     timeoutMs?: number,
   ): Promise<{ readonly epoch: number; readonly phase: Phase }> {
     const numbers = kept.map((name) => this.role.tables.findIndex((each) => each.name === name));
-    const columns = [phases.indexOf(phase), epoch, lo, hi, numbers];
+    const columns = [phases.indexOf(phase), epoch, ...this.#ordered(range.lo, range.hi), numbers];
     const [latest, reached] = await this.#command(this.role.channels.order, columns, timeoutMs);
     return { epoch: latest as number, phase: at(phases, reached as number) };
   }
@@ -74,9 +74,10 @@ export class GroupOperator {
   }
 
   /** Closes the role to the inputs from outside its group, or opens it. No move closes it twice. */
-  async turn(epoch: number, state: 'closed' | 'open'): Promise<void> {
+  async turn(epoch: number, state: (typeof gateStates)[number]): Promise<void> {
     const { turn } = this.role.channels;
-    if (turn !== undefined) await this.#command(turn, [2 * epoch + (state === 'open' ? 1 : 0)]);
+    if (turn === undefined) return;
+    await this.#command(turn, [gateStates.length * epoch + gateStates.indexOf(state)]);
   }
 
   /** Resolves once the strict messages that the role has sent, and all that they cause, are finished. */
@@ -109,7 +110,7 @@ export class GroupOperator {
     const width = Math.ceil((hi - lo) / (isKeyed ? Math.ceil(facts / snapshotRows) : 1));
     let latest = await request(0, 0, 0);
     for (let first = lo; first < hi; first += width) {
-      latest = await request(latest + 1, first, first + width);
+      latest = await request(latest + 1, ...this.#ordered(first, first + width));
       yield await this.read(-latest);
     }
     await request(latest + 1, 0, 0);
@@ -119,7 +120,7 @@ export class GroupOperator {
   async read(snapshot: number): Promise<Snapshot> {
     const { askPages, readPages } = this.role.channels;
     const offers = this.#members(askPages).map(async (member) => {
-      const [pages, buckets] = await this.#client.ask(askPages, [snapshot], {
+      const [pages, buckets] = await this.#ask(askPages, [snapshot], {
         timeoutMs: readMs,
         member,
       });
@@ -149,7 +150,7 @@ export class GroupOperator {
         rows.push([defined(tables.get(channel), 'a row has a table'), fact]);
         return --missing === 0;
       };
-      await this.#client.ask(readPages, [snapshot, some], {
+      await this.#ask(readPages, [snapshot, some], {
         timeoutMs: readMs,
         member,
         isComplete,
@@ -202,12 +203,21 @@ export class GroupOperator {
 
   /** Passes through the log, if the role has one. */
   #command(channel: string, columns: Fact, timeoutMs = orderMs): Promise<Fact> {
-    return this.#client.ask(channel, columns, { timeoutMs, member: this.role.member });
+    return this.#ask(channel, columns, { timeoutMs, member: this.role.member });
+  }
+
+  #ask(channel: string, columns: Fact, question: Question): Promise<Fact> {
+    return this.#client.ask(channel, columns, { ...question, part: this.role.partition?.index });
+  }
+
+  /** No clause knows the number of its partition, so a partition moves with all buckets of its role. */
+  #ordered(lo: number, hi: number): readonly [lo: number, hi: number] {
+    return this.role.partition === undefined ? [lo, hi] : [0, bucketCount];
   }
 
   #askEach(channel: string): Promise<readonly (Fact | null)[]> {
     const ask = (member: number) =>
-      this.#client.ask(channel, [], { timeoutMs: inspectionMs, member }).catch(() => null);
+      this.#ask(channel, [], { timeoutMs: inspectionMs, member }).catch(() => null);
     return Promise.all(this.#members(channel).map(ask));
   }
 

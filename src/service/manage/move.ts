@@ -10,10 +10,12 @@ import { type Catalog, type Contact, groupName, type Move, NOBODY } from '../cli
 import { drainMs } from '../wire/limits.ts';
 import { type Admin, groupIn } from './admin.ts';
 import type { GroupOperator, Row } from './group-operator.ts';
-import { Refusal } from './release.ts';
+import { outboxesOf, Refusal } from './release.ts';
 import type { Conversion } from './upgrade.ts';
 
-/** The share of one role, or of one member without a log, in a move. The first one decides the move. */
+const loopMs = 500;
+
+/** The share of one role, or of one node without a log, in a move. The first one decides the move. */
 export interface Share {
   readonly move: Move;
   readonly source: GroupOperator | null;
@@ -111,11 +113,16 @@ export async function close(
   epoch: number,
 ): Promise<void> {
   await Promise.all(operators.map((each) => each.turn(epoch, 'closed')));
+  const drain = (ms: number) => Promise.all(operators.map((each) => each.drain(ms)));
+  // A new version may be unable to take over a message, so the loops get some time to end.
+  const looping = operators.filter(({ role }) => outboxesOf(role).length > 0);
+  if (looping.length > 0) await drain(loopMs).catch(() => null);
+  await Promise.all(looping.map((each) => each.turn(epoch, 'held')));
   const beganMs = admin.now();
-  await Promise.all(operators.map((each) => each.drain(drainMs))).catch((thrown) => {
+  await drain(drainMs).catch((thrown) => {
     if (admin.now() - beganMs < drainMs / 2) throw thrown;
     throw new Refusal(
-      `the messages between the nodes of ${groupName(group)} do not come to an end. A node is down, or the roles send without any request or timer. In that case, \`restore\` a backup into a new deployment`,
+      `the messages between the nodes of ${groupName(group)} do not come to an end. A node is down or overloaded; see \`optimize status\`, and apply again`,
     );
   });
 }

@@ -107,6 +107,15 @@ export function roleAt({ roles }: GroupInterface, bucket: number): MovableRole {
   );
 }
 
+/** Returns a text that tells the holders of buckets apart, and is the same with and without a log. */
+export function placeOf({ name, member = 0, partition }: MovableRole): string {
+  return `${name}:${member}/${partition?.index ?? 0}`;
+}
+
+export function outboxesOf({ tables }: MovableRole): readonly string[] {
+  return tables.filter(({ kind }) => kind === 'outbox').map(({ name }) => name);
+}
+
 /** Returns the columns of a table, with the records and enums of the source. */
 export function fieldsOf({ service }: GroupInterface, { row }: MovedTable): readonly Field[] {
   const channel = service.replies.find(({ name }) => name === row);

@@ -4,6 +4,7 @@
  */
 
 import { at, defined } from '../../base/assert.ts';
+import { groupBy } from '../../base/collections.ts';
 import { canonicalJson } from '../../base/digest.ts';
 import { evaluateEmbedded } from '../../base/embedded-code.ts';
 import { memoized } from '../../base/memoized.ts';
@@ -19,7 +20,7 @@ import { dataOf, factOf } from '../client/shape.ts';
 import type { Admin } from './admin.ts';
 import { successorOf } from './delay-change.ts';
 import type { Row } from './group-operator.ts';
-import { fieldsOf, Refusal, type Release, roleAt } from './release.ts';
+import { fieldsOf, placeOf, Refusal, type Release, roleAt } from './release.ts';
 import { factConversion } from './schema-change.ts';
 
 export interface ConversionOptions {
@@ -57,23 +58,45 @@ const rowMsMax = 5000;
 
 /** Throws `Refusal` unless the releases have the same roles and share a request. */
 export function requireSameProgram(from: Release, to: Release): void {
-  const rolesOf = ({ roles, facing }: Release): string =>
-    `${roles.map(({ name, lo }) => [name, lo])} ${Object.keys(facing).sort()}`;
-  const namesOf = ({ roles }: Release): string => roles.map(({ name }) => name).join(', ');
+  const layoutOf = ({ roles, facing }: Release): string =>
+    `${roles.map((role) => [placeOf(role), role.lo])} ${Object.keys(facing).sort()}`;
   const requestsOf = ({ roles, service }: Release): readonly string[] =>
     service.requests
       .map(({ name }) => name)
       .filter((name) => roles.some(({ inputs }) => name in inputs));
   const old = requestsOf(from);
   const isRelated = old.length === 0 || requestsOf(to).some((name) => old.includes(name));
-  if (rolesOf(from) === rolesOf(to) && isRelated) return;
-  const difference =
-    namesOf(from) === namesOf(to)
-      ? ''
-      : `. Its state is in ${namesOf(to)}, and was in ${namesOf(from)}`;
+  if (layoutOf(from) === layoutOf(to) && isRelated) {
+    requireSameRoutes(from, to);
+    return;
+  }
+  const [had, has] = [holdersOf(from), holdersOf(to)];
+  const difference = had === has ? '' : `. Its state is in ${has}, and was in ${had}`;
   throw new Refusal(
     `${to.source.name} is another program than ${from.source.name}. A new version keeps its external roles, its roles with state and their sizes, and at least one request${difference}`,
   );
+}
+
+/** Returns a text such as `primary, backup (2 nodes)`. */
+function holdersOf({ roles }: Release): string {
+  const texts = Array.from(
+    groupBy(roles, ({ name }) => name),
+    ([name, { length }]) => (length === 1 ? name : `${name} (${length} nodes)`),
+  );
+  return texts.join(', ');
+}
+
+/** The facts of a role with `parts` or `groups` have no declared key, so each stays in its partition. */
+function requireSameRoutes(from: Release, to: Release): void {
+  for (const { lo, name, partition } of from.roles) {
+    const next = roleAt(to, lo).partition?.routes ?? {};
+    for (const [channel, keys] of Object.entries(partition?.routes ?? {})) {
+      if (!Object.hasOwn(next, channel) || next[channel] === keys) continue;
+      throw new Refusal(
+        `${channel} selects a partition of ${name} by (${next[channel]}), but the facts were placed by (${keys}). Keep that route, or give the channel a new name if its facts may stay where they are`,
+      );
+    }
+  }
 }
 
 /** Rejects with `Refusal` if a change of the state has no mapping. */
@@ -90,14 +113,14 @@ export async function conversionOf(options: ConversionOptions): Promise<Conversi
       convertsInstances && table.kind === 'declared' && table.columns[1]?.name === 'state';
     const { name, delay } = table;
     if (isInstance) converters.set(name, instanceConverter(options, table, changes));
+    // Each instance brings its own sleep, because its alarm may change.
+    else if (convertsInstances && isSleep(table)) converters.set(name, () => []);
     else if (delay) converters.set(name, expiryConverter(options, table, delay, mapping, changes));
     else converters.set(name, tableConverter(options, table, mapping, changes));
-    // Each instance brings its own sleep, because its alarm may change.
-    if (convertsInstances && isSleep(table)) converters.set(name, () => []);
   }
   // The session of an idempotency key that has no home travels with every bucket.
   if (rehashes) converters.set('#home', () => []);
-  const added = after.filter(({ name }) => !converters.has(name));
+  const added = after.filter((next) => before.every((old) => !continues(old, next)));
   for (const { name, kind } of added)
     if (kind === 'declared' && !isClass) changes.push(`${name} is added`);
   const unfilled = options.kept?.[roleAt(to, bucket).lo] ?? added.map(({ name }) => name);
@@ -173,6 +196,13 @@ export function bucketsOfRows(
   return ([table, fact]) => (compiled.get(table)?.(fact)?.[0] ?? null) as number | null;
 }
 
+function continues(old: MovedTable, next: MovedTable): boolean {
+  // Earlier compilers gave some declared relations a generated name, but the same channel.
+  const wasMisnamed =
+    old.kind === 'generated' && next.kind === 'declared' && old.stage === next.stage;
+  return old.name === next.name || wasMisnamed;
+}
+
 function tableConverter(
   options: ConversionOptions,
   table: MovedTable,
@@ -192,8 +222,7 @@ function tableConverter(
         throw new Error(`the mapping returns ${result}; return a row, or [] for none`);
       const { $relation = name, ...columns } = result as Record<string, unknown>;
       const next = tableNamed($relation);
-      if (next?.kind !== 'declared')
-        throw new Error(`the new version stores no relation ${$relation}`);
+      if (next?.kind !== kind) throw new Error(`the new version stores no relation ${$relation}`);
       return [
         next.name,
         factOf({ kind: 'record', fields: fieldsOf(to, next) }, columns, next.name),
@@ -201,10 +230,7 @@ function tableConverter(
     };
     return (fact) => [map(dataOf({ kind: 'record', fields }, fact))].flat().map(rowOf);
   }
-  // Earlier compilers gave some declared relations a generated name, but the same channel.
-  const isSame = (each: MovedTable): boolean =>
-    kind === 'generated' && each.kind === 'declared' && each.stage === table.stage;
-  const next = tableNamed(name) ?? roleAt(to, bucket).tables.find(isSame);
+  const next = tableNamed(name) ?? roleAt(to, bucket).tables.find((each) => continues(table, each));
   const convert = next && factConversion(fields, fieldsOf(to, next));
   if (
     convert &&
@@ -214,6 +240,11 @@ function tableConverter(
     changes.push(`${name} carries over by name; what is added starts at zero or empty`);
   }
   if (convert) return (fact) => [[next.name, convert(fact)]];
+  if (kind === 'outbox') {
+    return () => {
+      throw new Error('this message is in flight. Say what becomes of it with --mapping');
+    };
+  }
   // A retry whose reply is dropped gets no answer, but it is not executed again.
   if (kind !== 'declared' || (classOf(to) !== null && options.mapping !== null)) return () => [];
   const what = next === undefined ? 'is removed' : 'has other columns or types';
@@ -235,15 +266,18 @@ function expiryConverter(
   const next = successorOf(delay, delay.relation, before, after);
   if (next?.delay && next.delay.duration !== delay.duration) {
     changes.push(
-      `the delay on ${delay.relation} changes from ${delay.duration} to ${next.delay.duration}; what has expired does not expire again`,
+      `the delay on ${delay.relation} changes from ${delay.duration} to ${next.delay.duration} ms; what has expired does not expire again`,
     );
   }
   const timed = before.find(({ name }) => name === delay.relation);
   if (timed !== undefined && Object.hasOwn(mapping, timed.name)) {
     const map = tableConverter(options, timed, mapping, []);
+    const successors = new Map<string, MovedTable | undefined>();
     return (fact) =>
       map(fact).flatMap(([relation, image]): readonly Row[] => {
-        const successor = successorOf(delay, relation, before, after);
+        if (!successors.has(relation))
+          successors.set(relation, successorOf(delay, relation, before, after));
+        const successor = successors.get(relation);
         return successor === undefined ? [] : [[successor.name, image]];
       });
   }
@@ -337,7 +371,7 @@ async function importMapping({ from, mapping, atMs }: ConversionOptions): Promis
     );
   });
   const known = from.roles
-    .flatMap(({ tables }) => tables.filter(({ kind }) => kind === 'declared'))
+    .flatMap(({ tables }) => tables.filter(({ kind }) => kind === 'declared' || kind === 'outbox'))
     .map(({ name }) => name);
   const unknown = Object.keys(loaded).find(
     (name) => !known.includes(name) || typeof loaded[name] !== 'function',

@@ -37,10 +37,12 @@ export function migrate(request: MigrationRequest): Result<Migration, Refusal> {
   const path = locateTarget(to, source);
   if (path.kind === 'err') return path;
   const roles = [...source.lineage.program.roles, ...target.program.roles];
-  if (roles.some(({ name, groups }) => isOperator(name) || groups !== undefined)) {
+  const divided = roles.find(({ groups }) => groups !== undefined);
+  if (divided !== undefined || roles.some(({ name }) => isOperator(name))) {
+    const what = divided === undefined ? 'buckets' : `groups of ${divided.name}`;
     const remedy =
       '`optimize apply` changes such plans while they run, and `optimize --fixed` makes one without them';
-    return refuse('input', `the data of a plan with buckets or groups cannot be moved; ${remedy}`);
+    return refuse('input', `the data of a plan with ${what} cannot be moved; ${remedy}`);
   }
   // Another program may have other external functions, without which its logs cannot be read.
   const difference = programDifference(source.lineage.original, target.original);

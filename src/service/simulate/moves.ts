@@ -155,7 +155,7 @@ class Load {
     const send = (message: ClientMessage | null): void => {
       if (message === null) return;
       const { client, command, channel, destination, fact } = message;
-      router.sendTo(destination, { name: channel }, fact);
+      router.sendTo(destination, { name: channel }, fact, { client, only: null });
       if (retryMs !== null)
         clock.after(retryMs, () => send(clients.retry(client, command, nowUs())));
     };

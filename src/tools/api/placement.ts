@@ -12,7 +12,7 @@ import type { Designed } from '../../language/syntax/load.ts';
 import type { Placement } from '../../service/manage/release.ts';
 import { colocate } from '../../service/runtime/supervisor/colocation.ts';
 
-type Service = Pick<Designed, 'program' | 'services'>;
+type Service = Pick<Designed, 'program' | 'services' | 'families'>;
 
 interface PlacementOptions {
   /** False if each node has a host to itself. Each group then numbers its hosts from 0. */
@@ -29,7 +29,9 @@ export function placementOf(
 ): Placement {
   const hosts = colocate(service.program);
   const { nodes } = wireTopology(service.program, {});
-  const nodesByGroup = [...groupBy(nodes, ({ group }) => group).values()];
+  // The groups that a program declares itself all belong to one group of the deployment.
+  const isDivided = service.families.length > 0;
+  const nodesByGroup = [...groupBy(nodes, ({ group }) => (isDivided ? group : 0)).values()];
   const groups = nodesByGroup.map((own) =>
     own.map(({ index }, place) => (isShared ? at(hosts, index) : place)),
   );

@@ -38,7 +38,7 @@ export function targetOfPlan(texts: Texts, document: PlanDocument): Target | str
   const groups = plan.groups?.[0]?.count ?? 1;
   const isShared = running.program.hosts !== undefined;
   const options = { text: ir, sharesHosts: isShared && groups === 1 };
-  const service = { program: running.program, services: base.services };
+  const service = { ...base, program: running.program };
   const target = {
     release: releaseOf({ original, running, base }, options),
     groups,
@@ -115,7 +115,7 @@ function releaseOf(texts: Required<Texts>, { text, sharesHosts }: ReleaseOptions
   };
 }
 
-/** Gives the rows the records and enums of their relations, or of their reply channels. */
+/** Gives the rows the records and enums of their relations, or of their channels. */
 function withRowTypes(
   types: SourceTypes,
   typed: Program,
@@ -124,11 +124,12 @@ function withRowTypes(
 ): SourceTypes {
   const channels = new Map(types.channels);
   for (const role of roles) {
-    for (const { name, row, columns } of role.tables) {
+    for (const { name, kind, row, columns } of role.tables) {
       const id = at(defined(channelNamed(program, row), 'a table has a channel').columns, 0);
       const relation = roleNamed(typed, role.name)?.relations.find((each) => each.name === name);
       const reply = types.channels.get(name.replace('#stored/', ''));
-      const stored = reply && !hasLattice(reply) ? [at(columns, 0), ...reply] : columns;
+      const own = columns.slice(0, kind === 'outbox' ? 2 : 1);
+      const stored = reply && !hasLattice(reply) ? [...own, ...reply] : columns;
       channels.set(row, [id, ...(relation?.columns ?? stored)]);
     }
   }

@@ -3,15 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { at, defined } from '../../../src/base/assert.ts';
+import { defined } from '../../../src/base/assert.ts';
 import type { MovableRole } from '../../../src/language/ir/buckets.ts';
-import { activeGroups } from '../../../src/service/manage/admin.ts';
-import {
-  type Backup,
-  planRestoration,
-  restore,
-  takeBackup,
-} from '../../../src/service/manage/backup.ts';
+import { planRestoration, restore, takeBackup } from '../../../src/service/manage/backup.ts';
 import { type Target, withGroups } from '../../../src/service/manage/release.ts';
 import { root } from '../../support/files.ts';
 import { type Change, mutated } from '../../support/log-mutants.ts';
@@ -22,30 +16,19 @@ import { counters, repeat, TicketChecker, unreplicated } from './support/program
 const exactlyOnce = readFileSync(join(root, 'test/cases/moves/exactly-once.ir'), 'utf8');
 const endless = exactlyOnce.replace('left - 1) :~ asked', 'left) :~ asked');
 
-async function replaceGroup(deployment: MemoryDeployment, target: Target): Promise<void> {
-  const groups = activeGroups((await deployment.admin.read()).catalog);
-  await deployment.apply(target, { replace: groups.map(({ id }) => `g${id}`) });
-}
-
 /** Replaces the group twice under load, while controllers die. Rejects if a promise is broken. */
 async function audit(target: Target, seed: number): Promise<void> {
   const deployment = new MemoryDeployment(target, seed);
-  const { admin, prng } = deployment;
+  const { admin } = deployment;
   await deployment.play(async (killFirst) => {
     const client = await deployment.client();
     const tickets: unknown[] = [];
     const take = async () => tickets.push(await client.call('take', {}, { timeoutMs: 30_000 }));
     let noted = 0;
     const loads = [repeat(4, take), repeat(1, () => client.call('note', { n: ++noted }))];
-    let [kill, killsLeft] = [killFirst, 4];
-    const faults = repeat(1, async () => {
-      await admin.pause(prng.below(200));
-      if ((await admin.read()).move === null || killsLeft-- <= 0) return;
-      kill();
-      kill = deployment.startController();
-    });
-    await replaceGroup(deployment, target);
-    await replaceGroup(deployment, target);
+    const faults = deployment.killControllersInMoves(killFirst, 200);
+    await deployment.replaceGroups(target);
+    await deployment.replaceGroups(target);
     await Promise.all([...loads, faults].map((each) => each.stop()));
 
     const copies = tickets.length;
@@ -78,6 +61,9 @@ test('a move that does not wait for the messages in flight loses some', soak, as
   const hasty = ({ channels: { drain: _, ...channels }, ...role }: MovableRole) => ({
     ...role,
     channels,
+    tables: role.tables.map((each) =>
+      each.kind === 'outbox' ? { ...each, kind: 'generated' as const } : each,
+    ),
   });
   const { roles, gates = [] } = target.release;
   const release = { ...target.release, roles: roles.map(hasty), gates: gates.map(hasty) };
@@ -86,7 +72,7 @@ test('a move that does not wait for the messages in flight loses some', soak, as
 
 test.for<[string, Change]>([
   ['a role that repeats the messages of its facts', [', !muted_copy(to, n)', '']],
-  ['a role that stays open', ['gate_turn2(m), m % 2 == 0', 'gate_turn2(m), m < 0']],
+  ['a role that stays open', ['gate_turn2(m), m % 3 != 2', 'gate_turn2(m), m < 0']],
 ])('%s is found', soak, async ([, change]) => {
   const target = await unreplicated(exactlyOnce);
   const { text } = mutated({ name: 'release', text: target.release.text }, [change]);
@@ -111,25 +97,6 @@ test('a restored service goes on with the promises of its channels', soak, async
   });
 });
 
-test('a service whose messages never end is refused, serves, and can go back', soak, async () => {
-  const target = await unreplicated(endless);
-  const next = await unreplicated(
-    endless.replace(/role backup.*\{\n/, '$&  relation added()\n  persist added\n'),
-  );
-  const deployment = new MemoryDeployment(target);
-  await deployment.play(async () => {
-    const client = await deployment.client();
-    await client.call('take', {}, { timeoutMs: 100 }).catch(() => null);
-    await expect(replaceGroup(deployment, target)).rejects.toThrow('g2 do not come to an end');
-    await client.call('note', { n: 1 });
-    await deployment.apply(target);
-    await expect(deployment.apply(next)).rejects.toThrow('to an end');
-    await deployment.apply(target);
-    expect((await deployment.admin.read()).catalog.groups.map(({ id }) => id)).toEqual([1, 2]);
-    expect(await client.call('readNotes', {})).toEqual({ latest: 1, misplaced: 0 });
-  });
-});
-
 test('the other members serve again if one stops for good during a move', soak, async () => {
   const target = await unreplicated(endless);
   const deployment = new MemoryDeployment(target);
@@ -138,8 +105,8 @@ test('the other members serve again if one stops for good during a move', soak, 
     const client = await deployment.client();
     await client.call('take', {}, { timeoutMs: 100 }).catch(() => null);
     await deployment.submit(target, { replace: ['g2'] });
-    await admin.pause(3000);
-    await expect(client.call('readNotes', {}, { timeoutMs: 100 })).rejects.toThrow('no reply');
+    const isOpen = () => client.call('readNotes', {}, { timeoutMs: 100 }).catch(() => null);
+    while (await isOpen()) await admin.pause(10);
     deployment.kill(
       defined(
         deployment.nodes.find(({ name }) => name === 'backup:1'),
@@ -199,9 +166,56 @@ channel is(id: int, n: int): sum -> client`);
     const client = await deployment.client();
     let n = 0;
     const load = repeat(4, () => client.call('note', { it: { about: ++n } }));
-    await replaceGroup(deployment, target);
+    await deployment.replaceGroups(target);
     await load.stop();
     expect(await client.call('read', {})).toEqual({ n });
+  });
+});
+
+const anonymous = `role client external
+role sums[2] sequential {
+  relation total(n: int, misplaced: int) key ()
+  init total(0, 0)
+  total(n, if n == t + 1 then k else k + 1) :+ note(n), total(t, k)
+  total(t, k) :+ total(t, k), !note(_)
+  is@c(id, t, k) :~ read(c, id), total(t, k)
+}
+channel note(n: int): client -> sums reliable ordered
+channel read(c: client, id: int): client -> sums
+channel is(id: int, n: int, misplaced: int): sums -> client`;
+
+test('a reliable request without a sender takes effect once, and in its order', async () => {
+  const target = await unreplicated(anonymous);
+  const deployment = new MemoryDeployment(target);
+  await deployment.play(async (kill) => {
+    const client = await deployment.client();
+    expect(client.service.requests.map(({ name }) => name)).toEqual(['note', 'read']);
+    let n = 0;
+    const load = repeat(1, () => client.call('note', { n: ++n }));
+    const faults = deployment.killControllersInMoves(kill, 200);
+    await deployment.replaceGroups(target);
+    await Promise.all([load.stop(), faults.stop()]);
+    expect(await client.call('read', {}, { member: 0 })).toEqual({ n, misplaced: 0 });
+  });
+});
+
+test('a role with reliable requests without a sender grows by groups', soak, async () => {
+  const one = await unreplicated(
+    counters
+      .replace('  ticket@c', '  total(k, 100) :+ seed(k)\n  ticket@c')
+      .concat('\nchannel seed(k: int): client -> counters reliable'),
+  );
+  const deployment = new MemoryDeployment(one);
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    let seeded = 0;
+    const load = repeat(1, async () => {
+      await client.call('seed', { k: seeded++ });
+      await deployment.admin.pause(10);
+    });
+    await deployment.apply(withGroups(one, 3));
+    await load.stop();
+    for (let k = 0; k < seeded; k++) expect(await client.call('take', { k })).toEqual({ n: 101 });
   });
 });
 
@@ -258,33 +272,6 @@ test('the first message of a role arrives, and a version may change the flags of
   });
 });
 
-test('a backup carries over a service whose messages never end', soak, async () => {
-  const ring = (more: string) =>
-    unreplicated(
-      `${counters.replace('  ticket@c', `  ${more}\n  pass@r() :~ token(), ring(r)\n  ticket@c`)}
-role ring {
-  relation starting()
-  init starting()
-  token@c() :~ starting(), counters(c)
-  token@c() :~ pass(), counters(c)
-}
-channel token(): ring -> counters reliable
-channel pass(): counters -> ring reliable`,
-    );
-  const [old, next] = [await ring(''), await ring('ticket@c(id, 0) :~ take(c, id, -1)')];
-  const [first, second] = [new MemoryDeployment(old), new MemoryDeployment(next)];
-  const backups: Backup[] = [];
-  await first.play(async () => {
-    await (await first.client()).call('take', { k: 1 });
-    await expect(first.apply(next)).rejects.toThrow('`restore` a backup');
-    backups.push(await takeBackup(first.admin));
-  });
-  await second.play(async () => {
-    await restore(second.admin, await planRestoration(second.admin, at(backups, 0), null));
-    expect(await (await second.client()).call('take', { k: 1 })).toEqual({ n: 2 });
-  });
-});
-
 const echo = `role client external
 role echo sequential {
   pong@c(id, x + 1) :~ ping(c, id, x)
@@ -301,16 +288,4 @@ test('a sequential role without state changes to another version', async () => {
     await deployment.apply(next);
     expect(await client.call('ping', { x: 1 })).toEqual({ x: 3 });
   });
-});
-
-test.for([
-  ['counters sequential', 'counters parts 2 sequential', 'divides its keys by hand'],
-  [
-    'channel ticket',
-    'channel reset(): client -> counters reliable\nchannel ticket',
-    'add a column',
-  ],
-] as const)('a role that no move can serve is refused: %s', async ([from, to, reason]) => {
-  const text = counters.replace(from, to).replace('once', to.includes('parts') ? 'by (k)' : '');
-  await expect(unreplicated(text)).rejects.toThrow(reason);
 });

@@ -109,6 +109,26 @@ test('roles whose relations share a name keep their facts when they change place
   });
 });
 
+test.for([
+  ['change places', textOf('a', 'b'), textOf('b', 'a')],
+  ['get a neighbour', textOf('a', 'b').replace('-> b once', '-> b'), textOf('a', 'b')],
+] as const)('connected clients keep sessions that %s', soak, async ([, before, after]) => {
+  const [old, next] = [await compiled(before), await compiled(after)];
+  const deployment = new MemoryDeployment(old);
+  await deployment.play(async () => {
+    const clients = [await deployment.client(), await deployment.client(16, false)];
+    let k = 0;
+    const put = async () => {
+      for (const client of clients) expect(await client.call('aPut', { k: ++k })).toEqual({ n: k });
+    };
+    await put();
+    await deployment.apply(next);
+    // The ids from before the upgrade become stale.
+    await deployment.admin.pause(6000);
+    await put();
+  });
+});
+
 test('a relation that an earlier compiler took for a generated table keeps its facts', async () => {
   const target = await compiled(textOf('a', 'b'));
   const roles = target.release.roles.map((each) => ({
@@ -123,7 +143,7 @@ test('a relation that an earlier compiler took for a generated table keeps its f
   await deployment.play(async () => {
     const client = await deployment.client();
     await client.call('bPut', { k: 1 });
-    await deployment.apply(target, { replace: ['g2'] });
+    expect(await deployment.apply(target, { replace: ['g2'] })).toEqual([]);
     expect(await client.call('bPut', { k: 2 })).toEqual({ n: 2 });
   });
 });

@@ -173,7 +173,7 @@ test.each<[string, () => unknown, number, RegExp]>([
     'groups',
     () => fs.appendFileSync('p.ir', '\nrole spare groups n {\n}\n'),
     2,
-    /with buckets or groups/,
+    /with groups of spare/,
   ],
   [
     'a replicated role',

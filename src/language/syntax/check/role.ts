@@ -4,6 +4,7 @@
  */
 
 import { defaultLimits } from '../../../base/limits.ts';
+import { isOperator } from '../../ir/buckets.ts';
 import { evaluateInteger, parameterValues } from '../../ir/constant.ts';
 import type { Expression } from '../../ir/expression.ts';
 import { printHead } from '../../ir/print/clause.ts';
@@ -171,9 +172,11 @@ function checkGroupKey(channel: Channel, context: Context): void {
   const report = (code: 'IR0517' | 'IR0518' | 'IR0519'): void => {
     diagnostics.push(syntaxMessages.report(code, span, { name, from, to }));
   };
+  // An operator addresses each node, whereas a client knows only one key.
+  const hasTwoKeys = route.length > 0 && !isOperator(from);
   if (!entersFamily(program, channel)) {
     if (group !== undefined) report('IR0519');
-  } else if (isExternal(program, from) && (group === undefined || route.length > 0)) {
+  } else if (isExternal(program, from) && (group === undefined || hasTwoKeys)) {
     report('IR0517');
   } else if (group === undefined && columns[0]?.type.kind !== 'int') report('IR0518');
 }

@@ -1,7 +1,11 @@
 /** A managed deployment in virtual time, with typed clients and a disk of any size. */
 
+import { groupName } from '../../../../src/service/client/catalog.ts';
 import { Client } from '../../../../src/service/client/client.ts';
+import { activeGroups } from '../../../../src/service/manage/admin.ts';
+import type { Target } from '../../../../src/service/manage/release.ts';
 import { VirtualPlatform } from '../../../../src/service/simulate/virtual-platform.ts';
+import { type Repeating, repeat } from './programs.ts';
 
 /** A scenario that takes longer than this in virtual time is stuck. */
 const scenarioMs = 200_000;
@@ -19,8 +23,25 @@ export class MemoryDeployment extends VirtualPlatform {
       throw new Error(`the scenario is stuck after: ${this.reports.slice(-5).join('; ')}`);
   }
 
-  /** Returns a client that follows upgrades, with 16 ids from `first` on. */
-  async client(first = 0): Promise<Client> {
+  /** Replaces all groups that serve data. */
+  async replaceGroups(target: Target): Promise<void> {
+    const groups = activeGroups((await this.admin.read()).catalog);
+    await this.apply(target, { replace: groups.map(({ id }) => groupName(id)) });
+  }
+
+  /** Looks for a move at random intervals of up to `everyMs`, and restarts the controller in four. */
+  killControllersInMoves(killFirst: () => void, everyMs: number): Repeating {
+    let [kill, killsLeft] = [killFirst, 4];
+    return repeat(1, async () => {
+      await this.admin.pause(this.prng.below(everyMs));
+      if ((await this.admin.read()).move === null || killsLeft-- <= 0) return;
+      kill();
+      kill = this.startController();
+    });
+  }
+
+  /** Returns a client with 16 ids from `first` on. */
+  async client(first = 0, followsUpgrades = true): Promise<Client> {
     const process = this.network.spawn();
     const environment = {
       ...process,
@@ -33,7 +54,7 @@ export class MemoryDeployment extends VirtualPlatform {
     };
     const client = new Client(this.first.release.service, environment, {
       timeoutMs: 120_000,
-      followsUpgrades: true,
+      followsUpgrades,
     });
     await client.ready();
     return client;
