@@ -296,6 +296,11 @@ export function asOneNode(service: Service): Service {
     receivers: request.receivers.map(() => [name]),
     key: [],
   });
+  // A request keeps its key, so that the caller refuses an input for which the key is undefined.
+  const keyed = (request: RequestChannel): RequestChannel => ({
+    ...request,
+    receivers: request.receivers.map((parts) => parts.map(() => name)),
+  });
   const sessions = service.sessions?.map((each) => ({
     ...each,
     open: routed(each.open),
@@ -304,7 +309,7 @@ export function asOneNode(service: Service): Service {
   return {
     ...service,
     nodes: [{ name, role: name, member: 0 }],
-    requests: service.requests.filter(({ role }) => !isOperator(role)).map(routed),
+    requests: service.requests.filter(({ role }) => !isOperator(role)).map(keyed),
     replies: service.replies.filter(({ role }) => !isOperator(role)),
     ...(sessions && { sessions }),
   };

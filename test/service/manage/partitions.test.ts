@@ -40,6 +40,21 @@ for (const seed of [1, 2, 3]) {
   });
 }
 
+test('a call whose partition key is undefined is refused at once', async () => {
+  const target = await unreplicated(
+    partitioned.replace(
+      'tally reliable by (k)\nchannel tallied',
+      'tally reliable by (6 / k)\nchannel tallied',
+    ),
+  );
+  const deployment = new MemoryDeployment(target);
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    expect(await client.call('audit', { k: 1 })).toEqual({ n: 0 });
+    await expect(client.call('audit', { k: 0 })).rejects.toMatchObject({ code: 'invalid-value' });
+  });
+});
+
 test('a backup has each partition, and a version keeps their number and keys', soak, async () => {
   const target = await unreplicated(partitioned);
   const wider = await unreplicated(partitioned.replace('tally parts 3', 'tally parts 4'));
