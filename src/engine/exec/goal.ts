@@ -49,7 +49,10 @@ export function testsOf({ tests }: AbsentGoal): readonly Goal[] {
   return tests.map((expression) => ({ kind: 'test', expression }));
 }
 
-/** Converts a literal to a goal. */
+/**
+ * Converts a literal to a goal. The code generators identify a goal by its array of arguments, which
+ * is a copy, because the atoms of a generated clause may share one.
+ */
 export function goalOf(
   literal: Literal,
   slotOf: (literal: Exclude<Literal, { kind: 'condition' | 'bind' }>) => number,
@@ -58,9 +61,9 @@ export function goalOf(
     case 'atom':
     case 'stable':
     case 'expired':
-      return { kind: 'match', slot: slotOf(literal), args: literal.atom.args };
+      return { kind: 'match', slot: slotOf(literal), args: [...literal.atom.args] };
     case 'negated':
-      return { kind: 'absent', slot: slotOf(literal), args: literal.atom.args, tests: [] };
+      return { kind: 'absent', slot: slotOf(literal), args: [...literal.atom.args], tests: [] };
     case 'condition':
       return { kind: 'test', expression: literal.expression };
     case 'bind':

@@ -213,3 +213,22 @@ test('a default and a body that each look up one fact do not clash', () => {
   expect(node.tick({ kind: 'timer', timer: 'tick' })).toEqual([]);
   expect(node.tick({ kind: 'timer', timer: 'tick' }, message('ping', 1))).toEqual(['out@0(1, 1)']);
 });
+
+test('atoms that share their array of arguments get the same code as copies', () => {
+  const program = roleOf(`
+  relation round(x: int)
+  relation spent(x: int)
+  round(x) :+ ping(x)
+  persist round(x) until in(x, _)
+  spent(x) :+ in(_, x), round(x)
+  spent(x) :+ spent(x), round(x)
+  out@p(x, y) :~ in(y, x), round(x), !spent(x), left(p)`);
+  const arrays = new Map<string, unknown>();
+  const shared: Program = JSON.parse(JSON.stringify(program), (key, value) => {
+    if (key !== 'args') return value;
+    const text = JSON.stringify(value);
+    if (!arrays.has(text)) arrays.set(text, value);
+    return arrays.get(text);
+  });
+  expect(codeOf(shared, 'n').text).toBe(codeOf(program, 'n').text);
+});
