@@ -178,6 +178,8 @@ function linkChannel(
 }
 
 export interface Question {
+  /** The likely cause if a connected group does not answer. By default, it lacks a quorum. */
+  readonly suspicion?: string;
   readonly timeoutMs: number;
   /** The only member to ask. It gets the request once. By default, the members get it in turn. */
   readonly member?: number | undefined;
@@ -239,6 +241,7 @@ export class GroupClient {
   /** Resolves with the columns of the reply after its id. Rejects with `ClientError`. */
   ask(name: string, columns: Fact, question: Question): Promise<Fact> {
     const { timeoutMs, member, part = 0, isComplete } = question;
+    const { suspicion = 'it may lack a quorum' } = question;
     if (this.#isClosed) return Promise.reject(new ClientError('closed', 'the client is closed'));
     const { link } = this;
     const channel = this.channel(name);
@@ -277,7 +280,7 @@ export class GroupClient {
         resolve(values);
       };
       const cancelTimeout = this.#clock.after(timeoutMs, () =>
-        fail(`does not answer (${link.problem() ?? 'it may lack a quorum'})`),
+        fail(`does not answer (${link.problem() ?? suspicion})`),
       );
       this.#awaited.set(id, { receive, fail, node: () => only });
       attempt();

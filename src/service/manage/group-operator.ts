@@ -154,6 +154,7 @@ export class GroupOperator {
         timeoutMs: readMs,
         member,
         isComplete,
+        suspicion: 'a fact may be too large to send; see its log',
       });
       const latest = rows.slice(-firstRowsMax);
       rowsMax = Math.min(
