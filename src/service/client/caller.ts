@@ -10,6 +10,7 @@ import { at, defined } from '../../base/assert.ts';
 import type { Prng } from '../../base/prng.ts';
 import type { Fact, Value } from '../../engine/exec/value.ts';
 import type { ClientRange } from '../wire/identity.ts';
+import { bytesPerRetry } from '../wire/limits.ts';
 import type { Clock } from '../wire/stream.ts';
 import { backoffMs, failoverMs } from './backoff.ts';
 import { type Connections, NodeConnections, type NodeConnectionsOptions } from './connection.ts';
@@ -89,11 +90,8 @@ const sweepMs = 20;
  */
 const silenceMs = 4000;
 
-/**
- * A call waits one more retry interval for each this many bytes that it has sent. A large request
- * is slow in itself, and its copies would make it slower.
- */
-const bytesPerRetry = 256 << 10;
+/** Further calls wait while the open ones have this many bytes, which each retry sends again. */
+const inFlightHighBytes = 4 << 20;
 
 /**
  * At this age, a long poll yields its client id to a call that has none, which may be the one to end
@@ -124,6 +122,7 @@ export class Caller {
    */
   readonly #calls: (Call | undefined)[] = [];
   #inFlight = 0;
+  #inFlightBytes = 0;
   readonly #waiting = new Set<Call>();
   #waitingBytes = 0;
   /** Ids that were used before. Reusing the latest keeps a program's state per client small. */
@@ -196,10 +195,10 @@ export class Caller {
         dueAt: 0,
       };
       this.#cancelSweep ??= this.#clock.after(sweepMs, () => this.#sweep());
-      const { range, queueMax, queueBytesMax } = this.#options;
+      const { queueMax, queueBytesMax } = this.#options;
       const fitsInQueue =
         this.#waiting.size < queueMax && this.#waitingBytes + request.bytes <= queueBytesMax;
-      if (this.#inFlight < range.count) this.#begin(call);
+      if (this.#hasRoom()) this.#begin(call);
       else if (fitsInQueue) {
         this.#waiting.add(call);
         this.#waitingBytes += request.bytes;
@@ -220,7 +219,12 @@ export class Caller {
     }
     this.#calls.length = 0;
     this.#inFlight = 0;
+    this.#inFlightBytes = 0;
     this.#waiting.clear();
+  }
+
+  #hasRoom(): boolean {
+    return this.#inFlight < this.#options.range.count && this.#inFlightBytes < inFlightHighBytes;
   }
 
   #openCalls(): readonly Call[] {
@@ -281,6 +285,7 @@ export class Caller {
     call.client = this.#takeId();
     this.#calls[call.client - this.#options.range.first] = call;
     this.#inFlight += 1;
+    this.#inFlightBytes += call.request.bytes;
     this.#number(call);
   }
 
@@ -444,6 +449,7 @@ export class Caller {
   #release({ client, request }: Call, mayReuse: boolean): void {
     this.#calls[client - this.#options.range.first] = undefined;
     this.#inFlight -= 1;
+    this.#inFlightBytes -= request.bytes;
     // Another request with the same key would take a late copy of this reply for its own.
     if (mayReuse && request.keyId === null) this.#free.push(client);
     else this.#resting.add(client);
@@ -451,7 +457,7 @@ export class Caller {
     if (this.#isDraining || this.#waiting.size === 0) return;
     this.#isDraining = true;
     for (const next of this.#waiting) {
-      if (this.#inFlight >= this.#options.range.count) break;
+      if (!this.#hasRoom()) break;
       this.#dequeue(next);
       this.#begin(next);
     }
@@ -479,7 +485,8 @@ export class Caller {
   #sweep(): void {
     const now = this.#clock.now();
     for (const call of this.#waiting) {
-      if (now - call.began < call.request.timeoutMs) continue;
+      // If every call began just before its deadline, the service would answer none in time.
+      if (now - call.began < call.request.timeoutMs / 2) continue;
       this.#dequeue(call);
       call.reject(this.#overloaded());
     }
@@ -539,8 +546,7 @@ export class Caller {
   }
 
   #overloaded(): ClientError {
-    const { count } = this.#options.range;
-    const message = `all ${count} client ids are in use, and ${this.#waiting.size} calls are waiting`;
+    const message = `${this.#inFlight} calls are in progress, and ${this.#waiting.size} more are waiting`;
     return new ClientError('overloaded', message);
   }
 }

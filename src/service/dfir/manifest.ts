@@ -19,6 +19,7 @@ import { groupsOf, partitionsOf, staysInGroup } from '../../language/ir/size.ts'
 import { type Column, latticeType, type Type } from '../../language/ir/type.ts';
 import { elementOf } from '../../language/ir/typing.ts';
 import { defaultRuntimeLimits } from '../runtime/limits.ts';
+import { mayShed } from '../runtime/node/admission.ts';
 import { lacksDurableWitness, witnessesOf } from '../runtime/node/membership.ts';
 import { nodePermissions } from '../runtime/transport/permissions.ts';
 import { type Lineage, programRecord, recordBytes } from '../runtime/volume.ts';
@@ -46,7 +47,7 @@ export function manifestOf(program: Program, origin?: Omit<Lineage, 'program'>):
       shape: factShape(channel.columns, topology),
       isSequenced: sequenced,
       staysInGroup: staysInGroup(program, channel),
-      isLossy: channel.flags.lossy,
+      mayShed: mayShed(channel),
       senderPath: senderPath(program, channel),
     })),
     nodes: topology.nodes.map((node) => ({

@@ -5,6 +5,7 @@
 
 import { type IncomingMessage, type Server, type ServerResponse, STATUS_CODES } from 'node:http';
 import { at } from '../../base/assert.ts';
+import type { Clock } from '../wire/stream.ts';
 import { Budget } from './budget.ts';
 
 type Socket = IncomingMessage['socket'];
@@ -19,6 +20,10 @@ const chunkOverhead = 256;
 /** Node.js reads about this many bytes of a body that nobody consumes yet. */
 const readAheadBytes = 80 << 10;
 
+/** The rate at which bodies are refused for overload, and the longest delay that it may cause. */
+const refusedBytesPerMs = 16 << 10;
+const refusalDelayMaxMs = 20_000;
+
 const parserStatuses: Readonly<Record<string, number>> = {
   ERR_HTTP_REQUEST_TIMEOUT: 408,
   HPE_HEADER_OVERFLOW: 431,
@@ -29,9 +34,12 @@ export class Admission {
   readonly #callers: Budgets;
   /** The connections that have presented the token, and whether each awaits the end of a call. */
   readonly #trusted = new WeakMap<object, boolean>();
+  readonly #clock: Clock;
+  #nextRefusalAt = 0;
 
   /** A process without free file descriptors accepts nobody, so each class gets a third of them. */
-  constructor(filesMax: number) {
+  constructor(filesMax: number, clock: Clock) {
+    this.#clock = clock;
     const connectionsMax = Math.min(filesMax / 3, 8192);
     this.#strangers = { connections: new Budget(connectionsMax), bytes: new Budget(bytesMax) };
     this.#callers = { connections: new Budget(connectionsMax), bytes: new Budget(bytesMax) };
@@ -102,6 +110,17 @@ export class Admission {
     this.#callers.connections.clear(request.socket);
     this.#trusted.set(request.socket, true);
     return true;
+  }
+
+  /**
+   * Calls `refuse` after a delay that grows with the bytes that were refused before. Callers that send
+   * a large body again at once would otherwise leave the host no time for anything but parsing.
+   */
+  paceRefusal(bytes: number, refuse: () => void): void {
+    const now = this.#clock.now();
+    const delayMs = Math.min(Math.max(this.#nextRefusalAt - now, 0), refusalDelayMaxMs);
+    this.#nextRefusalAt = now + delayMs + bytes / refusedBytesPerMs;
+    this.#clock.after(delayMs, refuse);
   }
 
   /** Makes the connection the newest, and accounts for what its peer has not read yet. */

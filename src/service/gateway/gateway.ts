@@ -78,7 +78,7 @@ export async function startGateway(
   // While the young generation is small, most calls outlive a collection. V8 would then allocate all
   // later ones as old, and each would keep its request and response until a full collection.
   setFlagsFromString('--no-allocation-site-pretenuring');
-  const admission = new Admission(options.filesMax);
+  const admission = new Admission(options.filesMax, systemClock);
   const routes = new Routes(options, admission);
   const settings = {
     headersTimeout: limits.headersMs,
@@ -275,7 +275,11 @@ class Routes {
       this.#respond(exchange, output === undefined ? 202 : 200, output ?? {});
     } catch (thrown) {
       if (client.isRevoked(caller)) this.#fail(exchange, 'unauthorized', 'the token is revoked');
-      else this.#reject(exchange, thrown);
+      else if (thrown instanceof ClientError && thrown.code === 'overloaded') {
+        // The stack of `thrown` would keep the input alive.
+        const refuse = this.#fail.bind(this, exchange, thrown.code, thrown.message);
+        this.#admission.paceRefusal(body?.length ?? 0, refuse);
+      } else this.#reject(exchange, thrown);
     }
   }
 

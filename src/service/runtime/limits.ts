@@ -74,7 +74,7 @@ export interface RuntimeLimits extends WireLimits {
   readonly pongMs: number;
   /** The time within which the deployment should finish one quota of client requests. */
   readonly admissionMs: number;
-  /** The first and smallest quota, in requests. The largest is `inboxHigh`. */
+  /** The first and smallest quota, in requests of up to 4 KiB. The largest is `inboxHigh`. */
   readonly quotaMin: number;
   /** The node stops reading from clients while this many bytes of requests wait for admission. */
   readonly waitingHighBytes: number;
@@ -107,7 +107,7 @@ export const defaultRuntimeLimits: RuntimeLimits = {
   pingMs: 200,
   pongMs: 250,
   admissionMs: 200,
-  quotaMin: 64,
+  quotaMin: 1,
   waitingHighBytes: 16 << 20,
   drainMs: 2_000,
 };

@@ -35,3 +35,9 @@ export function redialDelayMs(limits: WireLimits, attempts: number, prng: Prng):
 
 /** A move waits for this long until the messages within a group are finished, and is then cancelled. */
 export const drainMs = 10_000;
+
+/**
+ * A call waits one more retry interval for each this many bytes that it has sent. A large request
+ * is slow in itself, and its copies would make it slower.
+ */
+export const bytesPerRetry: number = 256 << 10;

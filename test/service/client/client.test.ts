@@ -26,6 +26,24 @@ test('each client id has one request outstanding, and further calls wait or are 
   expect(calls.map(({ outcome }) => outcome)).toEqual(['pending', {}, 'pending', 'overloaded']);
 });
 
+test('a call that has waited for half of its timeout is refused, and never sent', async () => {
+  const { pass, call, sent } = scriptedClient(once, 1, { timeoutMs: 1000 });
+  const calls = ['a', 'b'].map((v) => call('put', { v }));
+  await pass(550);
+  expect(calls.map(({ outcome }) => outcome)).toEqual(['pending', 'overloaded']);
+  expect(sent()).toEqual(['server:0 10,1,a']);
+});
+
+test('large calls wait although client ids are free', async () => {
+  const { nodes, client, pass, call } = scriptedClient(retrying, 8);
+  for (let count = 0; count < 8; count++) call('put', { v: 'x'.repeat(900_000) });
+  await pass(1);
+  expect(client.statistics()).toMatchObject({ inFlight: 5, queued: 3 });
+  nodes.reply(10, 'done', [1]);
+  await pass(1);
+  expect(client.statistics()).toMatchObject({ inFlight: 5, queued: 2 });
+});
+
 test('a patient call retries slowly, yields its client id, and ends if it is abandoned', async () => {
   const { pass, call, sent } = scriptedClient(retrying, 2);
   let isGone = false;

@@ -2,9 +2,11 @@
 import { once } from 'node:events';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { Admission } from '../../../src/service/gateway/admission.ts';
 import { Budget } from '../../../src/service/gateway/budget.ts';
 import { parseBody } from '../../../src/service/gateway/json.ts';
 import { card } from '../client/support.ts';
+import { TestClock } from '../runtime/support/memory-network.ts';
 import { type Setting, setUp, token } from './support.ts';
 
 const head = (channel: string, length: number): string =>
@@ -213,6 +215,20 @@ test('unfinished uploads give way to other requests, small or large', async () =
   for (const padding of [0, size - 100]) {
     expect((await send('/v1/get', `{"name": "a"}${' '.repeat(padding)}`)).status).toBe(200);
   }
+});
+
+test.each([
+  [100, 1000],
+  [1 << 20, 16],
+])('of 1000 refusals of %i bytes, %i are sent in a second, and all in 20 s', (bytes, expected) => {
+  const clock = new TestClock();
+  const admission = new Admission(1024, clock);
+  let refused = 0;
+  for (let count = 0; count < 1000; count++) admission.paceRefusal(bytes, () => refused++);
+  clock.advance(1000);
+  expect(refused).toBe(expected);
+  clock.advance(19_000);
+  expect(refused).toBe(1000);
 });
 
 test('an endless pipeline is closed, and its requests are not sent', async () => {

@@ -30,13 +30,16 @@ function leaderOf(cluster: MemoryCluster): number {
   return sent(0) > sent(1) ? 0 : 1;
 }
 
-/** Stops a process of the leader, and returns the replies in the next 1.6 s. */
+/**
+ * Stops a process of the leader, and returns the replies in the next 2.2 s. Each command tries the
+ * old leader first, so a client may need that long for two.
+ */
 function repliesWithout(role: string, options: Partial<MemoryClusterOptions> = {}): number {
   const cluster = loaded(paxosPlan, options);
   expect(cluster.run(1500)).toBeGreaterThan(0);
   cluster.process(`${role}:${leaderOf(cluster)}`).isStopped = true;
   cluster.run(100);
-  return cluster.run(1500);
+  return cluster.run(2100);
 }
 
 describe('the processes of a member pause together', () => {
@@ -64,7 +67,7 @@ describe('the processes of a member pause together', () => {
     'nothing is lost, and work resumes, after a stop of %s',
     (...names) => {
       // The inboxes overflow during the pause, which must not keep pings from being read.
-      const cluster = loaded(votingPlan, { clients: 60, limits: { inboxHigh: 1, quotaMin: 1 } });
+      const cluster = loaded(votingPlan, { clients: 60, limits: { inboxHigh: 1 } });
       cluster.run(100);
       for (const name of names) cluster.process(name).isStopped = true;
       cluster.run(2000);
@@ -127,6 +130,13 @@ describe('admission control', () => {
     for (const { node } of cluster.processes) expect(node.status().inbox).toBeLessThan(2000);
   });
 
+  test('slow commands under overload keep half of the capacity', () => {
+    // The leader then serves about 18 commands a second.
+    const cluster = loaded(paxosPlan, { clients: 200, messageMs: 4 });
+    cluster.run(3000);
+    expect(cluster.run(10_000) / 10).toBeGreaterThan(9);
+  });
+
   test('without it, the same overload is a collapse', soak, () => {
     const cluster = loaded(paxosPlan, { clients: 2000, limits: { quotaMin: 16_384 } });
     cluster.run(1000);
@@ -139,7 +149,7 @@ describe('admission control', () => {
       cluster.run(500);
       return cluster.run(1000);
     };
-    expect(saturated(64)).toBeGreaterThan(0.95 * saturated(16_384));
+    expect(saturated(1)).toBeGreaterThan(0.95 * saturated(16_384));
   });
 
   test('requests are not shed if the clients never retry', () => {

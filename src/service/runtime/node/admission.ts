@@ -5,10 +5,14 @@
  *
  * After each *quota* of requests, the node measures how long the deployment takes to finish them
  * (`waves.ts`). It admits one more quota meanwhile, which keeps the pipeline full. The quota adapts
- * so that a measurement takes at most `admissionMs`. Further requests wait here.
+ * so that a measurement takes about `admissionMs`. It starts at one request, because one may be
+ * slow. Further requests wait here.
  */
 import type { NodeInput } from '../../../engine/exec/node-state.ts';
 import type { Topology } from '../../../engine/exec/topology.ts';
+import type { Channel } from '../../../language/ir/program.ts';
+import { sessionChannelNames } from '../../../language/ir/sessions.ts';
+import { bytesPerRetry } from '../../wire/limits.ts';
 import type { Clock } from '../../wire/stream.ts';
 import type { RuntimeLimits } from '../limits.ts';
 import type { Counters } from '../status.ts';
@@ -39,6 +43,18 @@ interface Waiting {
 /** A measurement is abandoned after this multiple of `admissionMs`: a peer may have stopped. */
 const patience = 3;
 
+/** The patience for a single request doubles up to this multiple, because one may be that slow. */
+const patienceMax = 24;
+
+/** A smaller quota may take twice `admissionMs`, so that a long round trip alone does not shrink it. */
+const smallQuota = 64;
+
+/** The share of `costMs` that is left after a measurement. */
+const costDecay = 0.9;
+
+/** A request counts once more for each this many bytes. */
+const bytesPerRequest = 4096;
+
 export class Admission {
   readonly #options: AdmissionOptions;
   readonly #waiting = new Queue<Waiting>();
@@ -47,6 +63,9 @@ export class Admission {
   /** The requests admitted since the last measurement began. */
   #used = 0;
   #measuredAt = Number.NEGATIVE_INFINITY;
+  #tookMs = 0;
+  /** The longest time that a served request has lately needed. */
+  #costMs = 0;
   #isMeasuring = false;
 
   constructor(options: AdmissionOptions) {
@@ -70,21 +89,22 @@ export class Admission {
    */
   offer(request: Request, bytes: number): void {
     if (this.#used < this.#quota) {
-      this.#admit(request);
+      this.#admit(request, bytes);
       return;
     }
     const { clock, topology } = this.#options;
-    const isLossy = topology.channels.get(request.channel)?.channel.flags.lossy === true;
+    const channel = topology.channels.get(request.channel)?.channel;
     const clientRetryMs = topology.program.workload?.retryMs ?? Infinity;
-    const retryMs = isLossy ? clientRetryMs : Infinity;
+    const intervals = 1 + Math.floor(bytes / bytesPerRetry);
+    const retryMs = channel && mayShed(channel) ? intervals * clientRetryMs : Infinity;
     // After half of the retry time, the reply would come too late to prevent a second copy.
     this.#waiting.push({ request, bytes, staleAt: clock.now() + retryMs / 2 });
     this.#waitingBytes += bytes;
   }
 
-  #admit(request: NodeInput): void {
+  #admit(request: NodeInput, bytes: number): void {
     this.#options.admit(request);
-    this.#used += 1;
+    this.#used += 1 + Math.floor(bytes / bytesPerRequest);
     if (this.#used >= this.#quota && !this.#isMeasuring) this.#measure();
   }
 
@@ -92,38 +112,55 @@ export class Admission {
     const { clock, limits, measure } = this.#options;
     const began = clock.now();
     const fillMs = began - this.#measuredAt;
+    const isSmall = this.#quota < smallQuota;
+    const targetMs = (isSmall ? 2 : 1) * limits.admissionMs;
     let isOver = false;
     const finish = (isServing: boolean): void => {
       if (isOver) return;
       isOver = true;
       cancel();
       // The quota grows only as far as the deployment has shown that it can serve.
-      const growthMax = isServing ? clamp(limits.admissionMs / fillMs, 1, 2) : 1;
-      const tookMs = clock.now() - began;
-      this.#adapt(clamp(limits.admissionMs / tookMs, 0.5, growthMax));
+      const growthMax = isServing || isSmall ? clamp(targetMs / fillMs, 1, 2) : 1;
+      this.#tookMs = clock.now() - began;
+      this.#adapt(clamp(targetMs / this.#tookMs, 0.5, growthMax));
     };
-    const cancel = clock.after(patience * limits.admissionMs, () => finish(false));
+    const needed = this.#quota === 1 ? (2 * this.#tookMs) / limits.admissionMs : 0;
+    const patienceMs = clamp(needed, patience, patienceMax) * limits.admissionMs;
+    const cancel = clock.after(patienceMs, () => finish(false));
     this.#isMeasuring = true;
     this.#measuredAt = began;
     this.#used = 0;
-    measure(this.#quota, finish);
+    measure(Math.ceil(this.#quota), (isServing) => {
+      if (isOver) return;
+      const tookMs = clock.now() - began;
+      this.#costMs = Math.max(costDecay * this.#costMs, isServing ? tookMs / this.#quota : 0);
+      // The program may only have stored the requests, so they get the time that others needed.
+      const owedMs = isSmall && !isServing ? this.#quota * this.#costMs - tookMs : 0;
+      if (owedMs > 0) clock.after(owedMs, () => finish(false));
+      else finish(isServing);
+    });
   }
 
   #adapt(factor: number): void {
     const { clock, limits, counters } = this.#options;
     const wasUsedUp = this.#used >= this.#quota;
-    this.#quota = clamp(Math.round(this.#quota * factor), limits.quotaMin, limits.inboxHigh);
+    this.#quota = clamp(this.#quota * factor, limits.quotaMin, limits.inboxHigh);
     this.#isMeasuring = false;
     if (wasUsedUp || this.#used >= this.#quota) this.#measure();
     const now = clock.now();
     for (let next = this.#waiting.first; next !== undefined; next = this.#waiting.first) {
       if (next.staleAt < now) counters.shed += 1;
-      else if (this.#used < this.#quota) this.#admit(next.request);
+      else if (this.#used < this.#quota) this.#admit(next.request, next.bytes);
       else break;
       this.#waiting.shift();
       this.#waitingBytes -= next.bytes;
     }
   }
+}
+
+/** All calls of a client process wait for its one request that opens a session, so that is kept. */
+export function mayShed({ name, flags }: Channel): boolean {
+  return flags.lossy && !name.startsWith(sessionChannelNames.open);
 }
 
 function clamp(value: number, least: number, most: number): number {

@@ -44,7 +44,8 @@ pub struct Channel {
     pub shape: Shape,
     /// True if its messages are numbered, and retransmitted until they are acknowledged.
     pub is_sequenced: bool,
-    pub is_lossy: bool,
+    /// True if admission control may drop a request on it.
+    pub may_shed: bool,
     /// True if both ends are in one family, so that the receiver has the sender's group.
     pub stays_in_group: bool,
     /// The place at which a request names its client.

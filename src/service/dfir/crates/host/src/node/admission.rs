@@ -14,16 +14,34 @@ use crate::wire::control::{Probe, WaveId};
 /// A measurement is abandoned after this multiple of `admission_ms`: a peer may have stopped.
 const PATIENCE: f64 = 3.0;
 
+/// The patience for a single request doubles up to this multiple, because one may be that slow.
+const PATIENCE_MAX: f64 = 24.0;
+
+/// A smaller quota may take twice `admission_ms`, so that a long round trip alone does not shrink it.
+const SMALL_QUOTA: f64 = 64.0;
+
+/// The share of `cost_ms` that is left after a measurement.
+const COST_DECAY: f64 = 0.9;
+
+/// A request counts once more for each this many bytes.
+const BYTES_PER_REQUEST: usize = 4096;
+
+/// See `src/service/wire/limits.ts`.
+const BYTES_PER_RETRY: usize = 256 << 10;
+
 pub struct Admission {
     /// The channel of each request, and the time after which it is dropped.
     waiting: Queue<(u16, Time)>,
-    quota: usize,
+    quota: f64,
     /// The requests admitted since the last measurement began.
-    used: usize,
+    used: f64,
     /// The number of the last measurement, its start, and the time since the start of the one before.
     number: u64,
     measured_at: Time,
     fill_ms: f64,
+    took_ms: f64,
+    /// The longest time that a served request has lately needed.
+    cost_ms: f64,
     is_measuring: bool,
     deadline: Time,
 }
@@ -32,11 +50,13 @@ impl Admission {
     pub fn new(limits: &Limits) -> Admission {
         Admission {
             waiting: Queue::new(),
-            quota: limits.quota_min,
-            used: 0,
+            quota: limits.quota_min as f64,
+            used: 0.0,
             number: 0,
             measured_at: f64::NEG_INFINITY,
             fill_ms: 0.0,
+            took_ms: 0.0,
+            cost_ms: 0.0,
             is_measuring: false,
             deadline: NEVER,
         }
@@ -50,6 +70,10 @@ impl Admission {
     pub fn is_full(&self, limits: &Limits) -> bool {
         self.waiting.len() > limits.inbox_high || self.waiting.bytes() > limits.waiting_high_bytes
     }
+
+    fn target_ms(&self, limits: &Limits) -> f64 {
+        limits.admission_ms * if self.quota < SMALL_QUOTA { 2.0 } else { 1.0 }
+    }
 }
 
 impl Node {
@@ -57,16 +81,17 @@ impl Node {
     pub(super) fn offer(&mut self, channel: u16, fact: &[u8]) {
         if self.admission.used < self.admission.quota {
             self.inbox.push(InputKind::Message(channel), fact);
-            return self.count_admission();
+            return self.count_admission(fact.len());
         }
-        let is_lossy = self.env.manifest.channels[usize::from(channel)].is_lossy;
-        let retry_ms = self.env.settings.retry_ms.filter(|_| is_lossy).unwrap_or(NEVER);
+        let may_shed = self.env.manifest.channels[usize::from(channel)].may_shed;
+        let intervals = (1 + fact.len() / BYTES_PER_RETRY) as f64;
+        let retry_ms = intervals * self.env.settings.retry_ms.filter(|_| may_shed).unwrap_or(NEVER);
         // After half of the retry time, the reply would come too late to prevent a second copy.
         self.admission.waiting.push((channel, self.env.clock.now() + retry_ms / 2.0), fact);
     }
 
-    fn count_admission(&mut self) {
-        self.admission.used += 1;
+    fn count_admission(&mut self, bytes: usize) {
+        self.admission.used += (1 + bytes / BYTES_PER_REQUEST) as f64;
         if self.admission.used >= self.admission.quota && !self.admission.is_measuring {
             self.measure();
         }
@@ -76,10 +101,13 @@ impl Node {
         let (admission, env) = (&mut self.admission, &mut self.env);
         let began = env.clock.now();
         admission.fill_ms = began - std::mem::replace(&mut admission.measured_at, began);
-        admission.deadline = env.clock.after(PATIENCE * env.limits.admission_ms);
+        let admission_ms = env.limits.admission_ms;
+        let needed =
+            if admission.quota == 1.0 { 2.0 * admission.took_ms / admission_ms } else { 0.0 };
+        admission.deadline = env.clock.after(needed.clamp(PATIENCE, PATIENCE_MAX) * admission_ms);
         (admission.is_measuring, admission.used, admission.number) =
-            (true, 0, admission.number + 1);
-        let (number, requests) = (admission.number, admission.quota as u32);
+            (true, 0.0, admission.number + 1);
+        let (number, requests) = (admission.number, admission.quota.ceil() as u32);
         let id = WaveId {
             origin: env.me.index as u32,
             life: env.volume.life as f64,
@@ -90,27 +118,42 @@ impl Node {
 
     pub(super) fn check_admission_deadline(&mut self) {
         if self.env.clock.is_due(&mut self.admission.deadline) {
-            self.finish_measurement(self.admission.number, false);
+            self.finish_measurement(false);
         }
     }
 
-    /// Adapts the quota. `is_serving` is false if the requests had no result, as without a leader.
-    pub(super) fn finish_measurement(&mut self, number: u64, is_serving: bool) {
-        let (admission, limits, now) = (&mut self.admission, self.env.limits, self.env.clock.now());
+    /// Handles the end of a wave. `is_serving` is false if the requests had no result, as without a leader.
+    pub(super) fn handle_measured(&mut self, number: u64, is_serving: bool) {
+        let (admission, clock) = (&mut self.admission, &mut self.env.clock);
         if !admission.is_measuring || number != admission.number {
             return;
         }
+        let took_ms = clock.now() - admission.measured_at;
+        let cost_ms = if is_serving { took_ms / admission.quota } else { 0.0 };
+        admission.cost_ms = cost_ms.max(COST_DECAY * admission.cost_ms);
+        // The program may only have stored the requests, so they get the time that others needed.
+        let owed_ms = admission.quota * admission.cost_ms - took_ms;
+        if admission.quota < SMALL_QUOTA && !is_serving && owed_ms > 0.0 {
+            admission.deadline = admission.deadline.min(clock.after(owed_ms));
+        } else {
+            self.finish_measurement(is_serving);
+        }
+    }
+
+    fn finish_measurement(&mut self, is_serving: bool) {
+        let (admission, limits, now) = (&mut self.admission, self.env.limits, self.env.clock.now());
+        let target_ms = admission.target_ms(limits);
         // The quota grows only as far as the deployment has shown that it can serve.
-        let growth_max = if is_serving {
-            (limits.admission_ms / admission.fill_ms).clamp(1.0, 2.0)
+        let growth_max = if is_serving || admission.quota < SMALL_QUOTA {
+            (target_ms / admission.fill_ms).clamp(1.0, 2.0)
         } else {
             1.0
         };
-        let factor = (limits.admission_ms / (now - admission.measured_at)).clamp(0.5, growth_max);
+        admission.took_ms = now - admission.measured_at;
+        let factor = (target_ms / admission.took_ms).clamp(0.5, growth_max);
         let was_used_up = admission.used >= admission.quota;
-        admission.quota = ((admission.quota as f64 * factor).round() as usize)
-            .max(limits.quota_min)
-            .min(limits.inbox_high);
+        admission.quota =
+            (admission.quota * factor).max(limits.quota_min as f64).min(limits.inbox_high as f64);
         (admission.is_measuring, admission.deadline) = (false, NEVER);
         if was_used_up || admission.used >= admission.quota {
             self.measure();
@@ -123,7 +166,7 @@ impl Node {
                 self.env.counters.shed += 1;
             } else if self.admission.used < self.admission.quota {
                 self.inbox.push(InputKind::Message(channel), fact);
-                self.count_admission();
+                self.count_admission(fact.len());
             } else {
                 break;
             }

@@ -103,7 +103,7 @@ impl Node {
                 let has_replies =
                     manifest.channels.iter().any(|each| manifest.roles[each.to].is_external);
                 self.env.timings.quota.observe(self.env.clock.now() - began);
-                self.finish_measurement(number, has_replied || !has_replies);
+                self.handle_measured(number, has_replied || !has_replies);
             }
         }
     }
