@@ -24,6 +24,7 @@ export const defaultPlans: readonly string[] = [
 ];
 
 export const plansWithFlags: readonly string[] = [
+  'dist/paxos-by-hand.json',
   'paxos.ir --no-partition',
   'test/cases/services/accounts.ir --tolerate 1 --log vr',
   'kvs.ir --machines 8 --route-clients',
