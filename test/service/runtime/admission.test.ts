@@ -46,7 +46,7 @@ function deployment(costMs: number) {
     }
     return state.admitted - before;
   };
-  return { clock, counters, state, offer, flood };
+  return { admission, clock, counters, state, offer, flood };
 }
 
 test.each([5, 50, 300, 1000])('requests of %i ms keep it busy, with a short backlog', (costMs) => {
@@ -60,6 +60,17 @@ test('slow requests that the program only stores are admitted no faster than ser
   flood(5000);
   state.isStoring = true;
   expect(flood(1000)).toBeLessThan(40);
+});
+
+test.each([
+  ['a recent slow batch holds stored requests back', 0, true],
+  ['an old one does not', 60_000, false],
+])('%s', (_, ageMs, isHeldBack) => {
+  const { admission, clock, state, flood } = deployment(1);
+  state.isStoring = true;
+  admission.noteBatch(300);
+  clock.advance(ageMs);
+  expect(flood(1000) < 40).toBe(isHeldBack);
 });
 
 test('requests that never have a reply reach full speed', () => {

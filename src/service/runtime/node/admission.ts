@@ -49,7 +49,7 @@ const patienceMax = 24;
 /** A smaller quota may take twice `admissionMs`, so that a long round trip alone does not shrink it. */
 const smallQuota = 64;
 
-/** The share of `costMs` that is left after a measurement. */
+/** The share of `costMs` that is left after a measurement, or after the time of a slow one. */
 const costDecay = 0.9;
 
 /** A request counts once more for each this many bytes. */
@@ -66,6 +66,7 @@ export class Admission {
   #tookMs = 0;
   /** The longest time that a served request has lately needed. */
   #costMs = 0;
+  #costAt = 0;
   #isMeasuring = false;
 
   constructor(options: AdmissionOptions) {
@@ -102,6 +103,18 @@ export class Admission {
     this.#waitingBytes += bytes;
   }
 
+  /** A follower learns here that commands are slow, because its waves end early while there is no leader. */
+  noteBatch(tookMs: number): void {
+    if (tookMs > this.#options.limits.admissionMs / 2) this.#noteCost(tookMs / this.#quota);
+  }
+
+  #noteCost(costMs: number): void {
+    const { clock, limits } = this.#options;
+    const periods = Math.max(1, (clock.now() - this.#costAt) / (2 * limits.admissionMs));
+    this.#costMs = Math.max(costMs, this.#costMs * costDecay ** periods);
+    this.#costAt = clock.now();
+  }
+
   #admit(request: NodeInput, bytes: number): void {
     this.#options.admit(request);
     this.#used += 1 + Math.floor(bytes / bytesPerRequest);
@@ -133,7 +146,7 @@ export class Admission {
     measure(Math.ceil(this.#quota), (isServing) => {
       if (isOver) return;
       const tookMs = clock.now() - began;
-      this.#costMs = Math.max(costDecay * this.#costMs, isServing ? tookMs / this.#quota : 0);
+      this.#noteCost(isServing ? tookMs / this.#quota : 0);
       // The program may only have stored the requests, so they get the time that others needed.
       const owedMs = isSmall && !isServing ? this.#quota * this.#costMs - tookMs : 0;
       if (owedMs > 0) clock.after(owedMs, () => finish(false));

@@ -527,6 +527,7 @@ export class Node {
       if (this.#isEnded()) return;
       const tookMs = clock.now() - began;
       timings.batch(tookMs);
+      this.#admission.noteBatch(tookMs);
       this.#sizer.record(evaluated, tookMs, began + tookMs);
     }
     this.#passMarkers();

@@ -20,7 +20,7 @@ const PATIENCE_MAX: f64 = 24.0;
 /// A smaller quota may take twice `admission_ms`, so that a long round trip alone does not shrink it.
 const SMALL_QUOTA: f64 = 64.0;
 
-/// The share of `cost_ms` that is left after a measurement.
+/// The share of `cost_ms` that is left after a measurement, or after the time of a slow one.
 const COST_DECAY: f64 = 0.9;
 
 /// A request counts once more for each this many bytes.
@@ -42,6 +42,7 @@ pub struct Admission {
     took_ms: f64,
     /// The longest time that a served request has lately needed.
     cost_ms: f64,
+    cost_at: Time,
     is_measuring: bool,
     deadline: Time,
 }
@@ -57,6 +58,7 @@ impl Admission {
             fill_ms: 0.0,
             took_ms: 0.0,
             cost_ms: 0.0,
+            cost_at: 0.0,
             is_measuring: false,
             deadline: NEVER,
         }
@@ -69,6 +71,19 @@ impl Admission {
     /// Returns true if the node should stop reading from clients.
     pub fn is_full(&self, limits: &Limits) -> bool {
         self.waiting.len() > limits.inbox_high || self.waiting.bytes() > limits.waiting_high_bytes
+    }
+
+    /// A follower learns here that commands are slow, because its waves end early while there is no leader.
+    pub fn note_batch(&mut self, took_ms: f64, now: Time, limits: &Limits) {
+        if took_ms > limits.admission_ms / 2.0 {
+            self.note_cost(took_ms / self.quota, now, limits);
+        }
+    }
+
+    fn note_cost(&mut self, cost_ms: f64, now: Time, limits: &Limits) {
+        let periods = ((now - self.cost_at) / (2.0 * limits.admission_ms)).max(1.0);
+        self.cost_ms = cost_ms.max(self.cost_ms * COST_DECAY.powf(periods));
+        self.cost_at = now;
     }
 
     fn target_ms(&self, limits: &Limits) -> f64 {
@@ -130,7 +145,7 @@ impl Node {
         }
         let took_ms = clock.now() - admission.measured_at;
         let cost_ms = if is_serving { took_ms / admission.quota } else { 0.0 };
-        admission.cost_ms = cost_ms.max(COST_DECAY * admission.cost_ms);
+        admission.note_cost(cost_ms, clock.now(), self.env.limits);
         // The program may only have stored the requests, so they get the time that others needed.
         let owed_ms = admission.quota * admission.cost_ms - took_ms;
         if admission.quota < SMALL_QUOTA && !is_serving && owed_ms > 0.0 {

@@ -98,6 +98,7 @@ impl Node {
         self.apply(outcome);
         let (limits, now) = (self.env.limits, self.env.clock.now());
         self.env.timings.batch.observe(now - began);
+        self.admission.note_batch(now - began, now, limits);
         self.affordable =
             BATCH_MIN.max((limits.batch_ms * size as f64 / (now - began)).ceil() as usize);
         if size > limits.inbox_high {
