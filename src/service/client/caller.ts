@@ -10,7 +10,7 @@ import { at, defined } from '../../base/assert.ts';
 import type { Prng } from '../../base/prng.ts';
 import type { Fact, Value } from '../../engine/exec/value.ts';
 import type { ClientRange } from '../wire/identity.ts';
-import { bytesPerRetry } from '../wire/limits.ts';
+import { retryIntervals } from '../wire/limits.ts';
 import type { Clock } from '../wire/stream.ts';
 import { backoffMs, failoverMs } from './backoff.ts';
 import { type Connections, NodeConnections, type NodeConnectionsOptions } from './connection.ts';
@@ -341,11 +341,11 @@ export class Caller {
       call.attempts += 1;
       call.member = member;
       call.node = node;
-      const bySize = Math.floor((call.attempts * call.request.bytes) / bytesPerRetry);
+      const intervals = retryIntervals(call.attempts * call.request.bytes);
       const now = this.#clock.now();
       // A late reply to a long poll is no sign of a failover, so it backs off from the start.
       const waitedMs = now - call.began + (call.request.isLongPoll ? 2 * failoverMs : 0);
-      call.dueAt = now + backoffMs((retryMs ?? Number.POSITIVE_INFINITY) * (1 + bySize), waitedMs);
+      call.dueAt = now + backoffMs((retryMs ?? Number.POSITIVE_INFINITY) * intervals, waitedMs);
       if (until.length === 0 && receipt === undefined) this.#succeed(call, undefined);
       else this.#silentSince ??= this.#clock.now();
       return;

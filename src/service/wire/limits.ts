@@ -36,8 +36,12 @@ export function redialDelayMs(limits: WireLimits, attempts: number, prng: Prng):
 /** A move waits for this long until the messages within a group are finished, and is then cancelled. */
 export const drainMs = 10_000;
 
+const bytesPerRetry = 256 << 10;
+
 /**
- * A call waits one more retry interval for each this many bytes that it has sent. A large request
+ * Returns the number of retry intervals that a call waits after it has sent `bytes`. A large request
  * is slow in itself, and its copies would make it slower.
  */
-export const bytesPerRetry: number = 256 << 10;
+export function retryIntervals(bytes: number): number {
+  return 1 + Math.floor(bytes / bytesPerRetry);
+}

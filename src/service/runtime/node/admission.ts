@@ -12,7 +12,7 @@ import type { NodeInput } from '../../../engine/exec/node-state.ts';
 import type { Topology } from '../../../engine/exec/topology.ts';
 import type { Channel } from '../../../language/ir/program.ts';
 import { sessionChannelNames } from '../../../language/ir/sessions.ts';
-import { bytesPerRetry } from '../../wire/limits.ts';
+import { retryIntervals } from '../../wire/limits.ts';
 import type { Clock } from '../../wire/stream.ts';
 import type { RuntimeLimits } from '../limits.ts';
 import type { Counters } from '../status.ts';
@@ -40,6 +40,13 @@ interface Waiting {
   readonly staleAt: number;
 }
 
+interface Measurement {
+  readonly began: number;
+  /** The time since the measurement before it began. */
+  readonly fillMs: number;
+  readonly cancelDeadline: () => void;
+}
+
 /** A measurement is abandoned after this multiple of `admissionMs`: a peer may have stopped. */
 const patience = 3;
 
@@ -62,12 +69,12 @@ export class Admission {
   #quota: number;
   /** The requests admitted since the last measurement began. */
   #used = 0;
-  #measuredAt = Number.NEGATIVE_INFINITY;
-  #tookMs = 0;
+  #running: Measurement | null = null;
+  /** The start and the duration of the last finished measurement. */
+  #last = { began: Number.NEGATIVE_INFINITY, tookMs: 0 };
   /** The longest time that a served request has lately needed. */
   #costMs = 0;
   #costAt = 0;
-  #isMeasuring = false;
 
   constructor(options: AdmissionOptions) {
     this.#options = options;
@@ -96,8 +103,7 @@ export class Admission {
     const { clock, topology } = this.#options;
     const channel = topology.channels.get(request.channel)?.channel;
     const clientRetryMs = topology.program.workload?.retryMs ?? Infinity;
-    const intervals = 1 + Math.floor(bytes / bytesPerRetry);
-    const retryMs = channel && mayShed(channel) ? intervals * clientRetryMs : Infinity;
+    const retryMs = channel && mayShed(channel) ? retryIntervals(bytes) * clientRetryMs : Infinity;
     // After half of the retry time, the reply would come too late to prevent a second copy.
     this.#waiting.push({ request, bytes, staleAt: clock.now() + retryMs / 2 });
     this.#waitingBytes += bytes;
@@ -118,48 +124,56 @@ export class Admission {
   #admit(request: NodeInput, bytes: number): void {
     this.#options.admit(request);
     this.#used += 1 + Math.floor(bytes / bytesPerRequest);
-    if (this.#used >= this.#quota && !this.#isMeasuring) this.#measure();
+    if (this.#used >= this.#quota && this.#running === null) this.#measure();
   }
 
   #measure(): void {
     const { clock, limits, measure } = this.#options;
-    const began = clock.now();
-    const fillMs = began - this.#measuredAt;
-    const isSmall = this.#quota < smallQuota;
-    const targetMs = (isSmall ? 2 : 1) * limits.admissionMs;
-    let isOver = false;
-    const finish = (isServing: boolean): void => {
-      if (isOver) return;
-      isOver = true;
-      cancel();
-      // The quota grows only as far as the deployment has shown that it can serve.
-      const growthMax = isServing || isSmall ? clamp(targetMs / fillMs, 1, 2) : 1;
-      this.#tookMs = clock.now() - began;
-      this.#adapt(clamp(targetMs / this.#tookMs, 0.5, growthMax));
-    };
-    const needed = this.#quota === 1 ? (2 * this.#tookMs) / limits.admissionMs : 0;
+    const needed = this.#quota === 1 ? (2 * this.#last.tookMs) / limits.admissionMs : 0;
     const patienceMs = clamp(needed, patience, patienceMax) * limits.admissionMs;
-    const cancel = clock.after(patienceMs, () => finish(false));
-    this.#isMeasuring = true;
-    this.#measuredAt = began;
+    const began = clock.now();
+    const measurement: Measurement = {
+      began,
+      fillMs: began - this.#last.began,
+      cancelDeadline: clock.after(patienceMs, () => this.#finish(measurement, false)),
+    };
+    this.#running = measurement;
     this.#used = 0;
-    measure(Math.ceil(this.#quota), (isServing) => {
-      if (isOver) return;
-      const tookMs = clock.now() - began;
-      this.#noteCost(isServing ? tookMs / this.#quota : 0);
-      // The program may only have stored the requests, so they get the time that others needed.
-      const owedMs = isSmall && !isServing ? this.#quota * this.#costMs - tookMs : 0;
-      if (owedMs > 0) clock.after(owedMs, () => finish(false));
-      else finish(isServing);
-    });
+    measure(Math.ceil(this.#quota), (isServing) => this.#handleMeasured(measurement, isServing));
   }
 
-  #adapt(factor: number): void {
-    const { clock, limits, counters } = this.#options;
+  #handleMeasured(measurement: Measurement, isServing: boolean): void {
+    if (measurement !== this.#running) return;
+    const { clock } = this.#options;
+    const tookMs = clock.now() - measurement.began;
+    this.#noteCost(isServing ? tookMs / this.#quota : 0);
+    // The program may only have stored the requests, so they get the time that others needed.
+    const owedMs = this.#quota * this.#costMs - tookMs;
+    const isOwed = this.#quota < smallQuota && !isServing && owedMs > 0;
+    if (isOwed) clock.after(owedMs, () => this.#finish(measurement, false));
+    else this.#finish(measurement, isServing);
+  }
+
+  #finish(measurement: Measurement, isServing: boolean): void {
+    if (measurement !== this.#running) return;
+    const { clock, limits } = this.#options;
+    const { began, fillMs, cancelDeadline } = measurement;
+    cancelDeadline();
+    this.#running = null;
+    this.#last = { began, tookMs: clock.now() - began };
+    const isSmall = this.#quota < smallQuota;
+    const targetMs = (isSmall ? 2 : 1) * limits.admissionMs;
+    // The quota grows only as far as the deployment has shown that it can serve.
+    const growthMax = isServing || isSmall ? clamp(targetMs / fillMs, 1, 2) : 1;
+    const factor = clamp(targetMs / this.#last.tookMs, 0.5, growthMax);
     const wasUsedUp = this.#used >= this.#quota;
     this.#quota = clamp(this.#quota * factor, limits.quotaMin, limits.inboxHigh);
-    this.#isMeasuring = false;
     if (wasUsedUp || this.#used >= this.#quota) this.#measure();
+    this.#admitWaiting();
+  }
+
+  #admitWaiting(): void {
+    const { clock, counters } = this.#options;
     const now = clock.now();
     for (let next = this.#waiting.first; next !== undefined; next = this.#waiting.first) {
       if (next.staleAt < now) counters.shed += 1;
