@@ -31,15 +31,17 @@ function leaderOf(cluster: MemoryCluster): number {
 }
 
 /**
- * Stops a process of the leader, and returns the replies in the next 2.2 s. Each command tries the
- * old leader first, so a client may need that long for two.
+ * Stops a process of the leader, and returns the replies in the next 1.6 s. New commands go to the
+ * other member, as those of a client that has found its leader silent.
  */
 function repliesWithout(role: string, options: Partial<MemoryClusterOptions> = {}): number {
   const cluster = loaded(paxosPlan, options);
   expect(cluster.run(1500)).toBeGreaterThan(0);
-  cluster.process(`${role}:${leaderOf(cluster)}`).isStopped = true;
+  const leader = leaderOf(cluster);
+  cluster.process(`${role}:${leader}`).isStopped = true;
+  cluster.load.setTarget(1 - leader);
   cluster.run(100);
-  return cluster.run(2100);
+  return cluster.run(1500);
 }
 
 describe('the processes of a member pause together', () => {
