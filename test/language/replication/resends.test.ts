@@ -27,6 +27,15 @@ test('a batcher repeats a late batch through an election, and then rarely', () =
   expect(activeRounds(3, () => batcher.fire('resend'))).toEqual([1, 2]);
 });
 
+test.each([
+  [200_000, [4, 8, 12, 16, 24]],
+  [900_000, [8, 16, 24]],
+])('a batch of %i characters is repeated rarely from the start', (size, rounds) => {
+  const batcher = processOf(batched, 'batcher', 'submit');
+  expect(batcher.receive('put', 0, 1, 1, 'v'.repeat(size))).toHaveLength(1);
+  expect(activeRounds(25, () => batcher.fire('resend'))).toEqual(rounds);
+});
+
 const [oneBatch] = processOf(batched, 'batcher', 'submit').receive('put', 0, 1, 1, 'v');
 
 const logs = [
