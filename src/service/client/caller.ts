@@ -14,7 +14,7 @@ import { retryIntervals } from '../wire/limits.ts';
 import type { Clock } from '../wire/stream.ts';
 import { backoffMs, failoverMs } from './backoff.ts';
 import { type Connections, NodeConnections, type NodeConnectionsOptions } from './connection.ts';
-import type { Endpoint, Prepared } from './endpoint.ts';
+import { bytesOf, type Endpoint, type Prepared } from './endpoint.ts';
 import { ClientError, type ClientErrorCode } from './errors.ts';
 import { Receipts } from './receipts.ts';
 import { RequestIds } from './request-ids.ts';
@@ -68,6 +68,8 @@ interface Call {
   readonly resolve: (result: object | undefined) => void;
   readonly reject: (error: ClientError) => void;
   client: number;
+  /** The size of the request and of the reply that was expected when the call got its client id. */
+  bytes: number;
   /** The request id, or null while the call waits for one. */
   id: number | null;
   partition: number;
@@ -92,6 +94,9 @@ const silenceMs = 4000;
 
 /** Further calls wait while the open ones have this many bytes, which each retry sends again. */
 const inFlightHighBytes = 4 << 20;
+
+/** The weight of the latest reply in `Endpoint.replyBytes`. */
+const replyWeight = 1 / 4;
 
 /**
  * At this age, a long poll yields its client id to a call that has none, which may be the one to end
@@ -186,6 +191,7 @@ export class Caller {
         resolve,
         reject,
         client: -1,
+        bytes: 0,
         id: null,
         partition: 0,
         firstMember: 0,
@@ -285,7 +291,8 @@ export class Caller {
     call.client = this.#takeId();
     this.#calls[call.client - this.#options.range.first] = call;
     this.#inFlight += 1;
-    this.#inFlightBytes += call.request.bytes;
+    call.bytes = call.request.bytes + Math.floor(call.request.endpoint.replyBytes);
+    this.#inFlightBytes += call.bytes;
     this.#number(call);
   }
 
@@ -341,7 +348,7 @@ export class Caller {
       call.attempts += 1;
       call.member = member;
       call.node = node;
-      const intervals = retryIntervals(call.attempts * call.request.bytes);
+      const intervals = retryIntervals(call.attempts * (call.request.bytes + endpoint.replyBytes));
       const now = this.#clock.now();
       // A late reply to a long poll is no sign of a failover, so it backs off from the start.
       const waitedMs = now - call.began + (call.request.isLongPoll ? 2 * failoverMs : 0);
@@ -390,10 +397,12 @@ export class Caller {
         )
       : null;
     if (call !== undefined && result !== null) {
-      const { session } = call.request;
+      const { session, endpoint } = call.request;
+      const bytes = bytesOf(fact);
+      endpoint.replyBytes += replyWeight * (bytes - endpoint.replyBytes);
       // Another process may repeat an idempotency key, so that reply must stay.
       if (session !== undefined && call.id !== null && call.request.keyId === null) {
-        this.#receiptsOf(session).note(client, call.id, fact);
+        this.#receiptsOf(session).note(client, call.id, bytes);
       }
       this.#noteReply(call);
       this.#succeed(call, result);
@@ -446,10 +455,10 @@ export class Caller {
   }
 
   /** Hands the client id on. `mayReuse` is false if an old message could confuse its next call. */
-  #release({ client, request }: Call, mayReuse: boolean): void {
+  #release({ client, request, bytes }: Call, mayReuse: boolean): void {
     this.#calls[client - this.#options.range.first] = undefined;
     this.#inFlight -= 1;
-    this.#inFlightBytes -= request.bytes;
+    this.#inFlightBytes -= bytes;
     // Another request with the same key would take a late copy of this reply for its own.
     if (mayReuse && request.keyId === null) this.#free.push(client);
     else this.#resting.add(client);

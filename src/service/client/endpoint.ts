@@ -46,6 +46,8 @@ export class Endpoint {
   readonly #ambiguity: string | null;
   /** The member that gets first attempts, which is the last one that took over. */
   readonly preferred: { member: number };
+  /** A moving average of the size of the replies. */
+  replyBytes = 0;
   /** Indexes into the service's nodes, by member and then by partition. */
   readonly #receivers: readonly (readonly number[])[];
   readonly #input: RecordShape;
@@ -184,4 +186,12 @@ function setValue(fact: Value[], path: Path, value: Value): void {
   let parent = fact;
   for (let depth = 0; depth < path.length - 1; depth++) parent = parent[at(path, depth)] as Value[];
   parent[at(path, path.length - 1)] = value;
+}
+
+/** Estimates the size of a value, in bytes. */
+export function bytesOf(value: unknown): number {
+  if (typeof value === 'string') return value.length;
+  if (typeof value !== 'object') return 8;
+  const parts: readonly unknown[] = Array.isArray(value) ? value : Object.values(value as object);
+  return parts.reduce((bytes: number, part) => bytes + bytesOf(part), 0);
 }

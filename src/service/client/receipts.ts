@@ -5,7 +5,6 @@
  * a log entry, and is sent only for a large reply that no other has followed. It has no answer. It is
  * repeated only if calls were retried meanwhile, which shows that the service has lost requests.
  */
-import type { Fact } from '../../engine/exec/value.ts';
 import type { Clock } from '../wire/stream.ts';
 
 /** A smaller reply takes no more room than its session does. */
@@ -13,7 +12,7 @@ const replyBytesMin = 256;
 /** The time from a reply to its receipt, and between two copies of that. */
 const delayMs = 2000;
 const copiesMax = 3;
-/** Receipts leave in small bursts, because a node sheds the requests beyond its quota. */
+/** Receipts leave in small bursts, so that they hold up no calls at a node. */
 const burstMax = 16;
 const burstMs = 100;
 
@@ -42,16 +41,16 @@ export class Receipts {
     this.#options = options;
   }
 
-  /** Notes that a client id has got the reply to its request `id`. */
-  note(client: number, id: number, reply: Fact): void {
-    if (bytesOf(reply) < replyBytesMin) return;
+  /** Notes that a client id has got a reply of `bytes` to its request `id`. */
+  note(client: number, id: number, bytes: number): void {
+    if (bytes < replyBytesMin) return;
     const { clock } = this.#options;
     this.#queue.delete(client);
     this.#queue.set(client, { id, dueAt: clock.now() + delayMs, sent: null });
     this.#cancelTimer ??= clock.after(delayMs, () => this.#sendBurst());
   }
 
-  /** Sends the outstanding receipts at once, because no later burst can. A node may shed some. */
+  /** Sends the outstanding receipts at once, because no later burst can. */
   close(): void {
     this.#cancelTimer?.();
     for (const [client, { id, sent }] of this.#queue) {
@@ -84,12 +83,4 @@ export class Receipts {
         ? null
         : clock.after(Math.max(burstMs, first.dueAt - now), () => this.#sendBurst());
   }
-}
-
-/** Estimates the size of a value. */
-function bytesOf(value: unknown): number {
-  if (typeof value === 'string') return value.length;
-  if (typeof value !== 'object') return 8;
-  const parts: readonly unknown[] = Array.isArray(value) ? value : Object.values(value as object);
-  return parts.reduce((bytes: number, part) => bytes + bytesOf(part), 0);
 }

@@ -44,6 +44,23 @@ test('large calls wait although client ids are free', async () => {
   expect(client.statistics()).toMatchObject({ inFlight: 5, queued: 2 });
 });
 
+test('small calls wait if the recent replies were large', async () => {
+  const reading = retrying
+    .replace('done@c(id) :~ put(c, id, _)', 'done@c(id, v) :~ put(c, id, v)')
+    .replace('done(id: int)', 'done(id: int, v: string)')
+    .replace('until done(id)', 'until done(id, _)');
+  const { nodes, client, pass, call } = scriptedClient(reading, 8);
+  for (let id = 1; id <= 10; id++) {
+    call('put', { v: '' });
+    await pass(1);
+    nodes.reply(10, 'done', [id, 'x'.repeat(900_000)]);
+    await pass(1);
+  }
+  for (let count = 0; count < 8; count++) call('put', { v: '' });
+  await pass(1000);
+  expect(client.statistics()).toMatchObject({ inFlight: 5, queued: 3, retries: 0 });
+});
+
 test('a patient call retries slowly, yields its client id, and ends if it is abandoned', async () => {
   const { pass, call, sent } = scriptedClient(retrying, 2);
   let isGone = false;

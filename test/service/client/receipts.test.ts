@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { Receipts } from '../../../src/service/client/receipts.ts';
 import { TestClock } from '../runtime/support/memory-network.ts';
 
-const large = [1, 'x'.repeat(300)];
+const large = 300;
 
 function setUp() {
   const clock = new TestClock();
@@ -26,7 +26,7 @@ function setUp() {
 test('only the last large reply of a client id gets a receipt, once the service is up', () => {
   const { receipts, service, pass } = setUp();
   receipts.note(0, 1, large);
-  receipts.note(1, 2, [2, 'small']);
+  receipts.note(1, 2, 13);
   expect(pass(1500)).toEqual([]);
   receipts.note(0, 3, large);
   expect(pass(1500)).toEqual([]);

@@ -94,6 +94,7 @@ test.each([
   ['a small request is shed', 'put', 16, 1],
   ['a large request waits longer, as its client does', 'put', 600_000, 0],
   ['a request for a session is kept', 'session_open', 16, 0],
+  ['a receipt is kept', 'session_ack', 16, 0],
 ])('%s', (_, channel, bytes, shed) => {
   const { clock, counters, offer } = deployment(400);
   offer(16);

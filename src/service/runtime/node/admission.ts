@@ -185,9 +185,13 @@ export class Admission {
   }
 }
 
-/** All calls of a client process wait for its one request that opens a session, so that is kept. */
+/**
+ * The requests of a session are kept. All calls of a client process wait for the one that opens it,
+ * and a client cannot tell that a receipt was lost.
+ */
 export function mayShed({ name, flags }: Channel): boolean {
-  return flags.lossy && !name.startsWith(sessionChannelNames.open);
+  const { open, ack } = sessionChannelNames;
+  return flags.lossy && !name.startsWith(open) && !name.startsWith(ack);
 }
 
 function clamp(value: number, least: number, most: number): number {
