@@ -14,7 +14,7 @@ import { retryIntervals } from '../wire/limits.ts';
 import type { Clock } from '../wire/stream.ts';
 import { backoffMs, failoverMs } from './backoff.ts';
 import { type Connections, NodeConnections, type NodeConnectionsOptions } from './connection.ts';
-import { bytesOf, type Endpoint, type Prepared } from './endpoint.ts';
+import type { Endpoint, Prepared } from './endpoint.ts';
 import { ClientError, type ClientErrorCode } from './errors.ts';
 import { Receipts } from './receipts.ts';
 import { RequestIds } from './request-ids.ts';
@@ -149,7 +149,7 @@ export class Caller {
     this.#prng = options.connections.prng;
     const { connections, routing, range } = options;
     const events: Pick<RouterOptions, 'onAnswer' | 'onChange'> = {
-      onAnswer: (client, channel, fact) => this.#receive(client, channel, fact),
+      onAnswer: (client, channel, fact, _, bytes) => this.#receive(client, channel, fact, bytes),
       onChange: (node, problem) => this.#connectionChanged(node, problem),
     };
     this.#connections = routing
@@ -385,7 +385,7 @@ export class Caller {
     this.#attempt(call);
   }
 
-  #receive(client: number, channel: string, fact: Fact): void {
+  #receive(client: number, channel: string, fact: Fact, bytes: number): void {
     const call = this.#calls[client - this.#options.range.first];
     const isSent = call !== undefined && call.attempts > 0;
     const result = isSent
@@ -398,7 +398,6 @@ export class Caller {
       : null;
     if (call !== undefined && result !== null) {
       const { session, endpoint } = call.request;
-      const bytes = bytesOf(fact);
       endpoint.replyBytes += replyWeight * (bytes - endpoint.replyBytes);
       // Another process may repeat an idempotency key, so that reply must stay.
       if (session !== undefined && call.id !== null && call.request.keyId === null) {

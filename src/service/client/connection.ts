@@ -77,8 +77,14 @@ export interface NodeConnectionsOptions {
    * Identifies this group of clients. A new connection with the same token replaces the old one.
    */
   readonly token: string;
-  /** Called for each reply. `node` is the index of the node that sent it. */
-  readonly onAnswer: (client: number, channel: string, fact: Fact, node: number) => void;
+  /** Called for each reply. `node` is the index of the node that sent it, and `bytes` its encoded size. */
+  readonly onAnswer: (
+    client: number,
+    channel: string,
+    fact: Fact,
+    node: number,
+    bytes: number,
+  ) => void;
   /** Called with null when a connection opens, and whenever the reason why it is down changes. */
   readonly onChange?: (node: number, problem: string | null) => void;
   /** Called before a connection opens, with `Welcome.timeMs` and the time since the `hello`. */
@@ -194,9 +200,10 @@ export class NodeConnections {
     const found = this.#replyCodecs[tag - CHANNEL_0];
     if (found === undefined) throw new WireFault('unknown-tag');
     const client = payload.u32();
+    const bytes = payload.end - payload.at;
     const fact = found.codec.decode(payload);
     payload.finish();
-    this.#options.onAnswer(client, found.name, fact, node);
+    this.#options.onAnswer(client, found.name, fact, node, bytes);
   }
 }
 

@@ -187,11 +187,3 @@ function setValue(fact: Value[], path: Path, value: Value): void {
   for (let depth = 0; depth < path.length - 1; depth++) parent = parent[at(path, depth)] as Value[];
   parent[at(path, path.length - 1)] = value;
 }
-
-/** Estimates the size of a value, in bytes. */
-export function bytesOf(value: unknown): number {
-  if (typeof value === 'string') return value.length;
-  if (typeof value !== 'object') return 8;
-  const parts: readonly unknown[] = Array.isArray(value) ? value : Object.values(value as object);
-  return parts.reduce((bytes: number, part) => bytes + bytesOf(part), 0);
-}

@@ -36,10 +36,9 @@ export interface Returned {
   readonly fact: Fact;
 }
 
-export interface LinkOptions {
+export interface LinkOptions extends Pick<NodeConnectionsOptions, 'onAnswer'> {
   /** The `extern` functions that the keys of partitions call. */
   readonly functions?: ExternalFunctions;
-  readonly onAnswer: (client: number, channel: string, fact: Fact, node: number) => void;
   /** The group does not serve the bucket of a request that this client has sent. It returns a strict one. */
   readonly onRedirect: (client: number, returned: Returned | null) => void;
   readonly onChange: (node: number, problem: string | null) => void;
@@ -94,13 +93,13 @@ export class GroupLink {
       codecs: service.replies.map((channel) => codecOf(service, channel)),
       addresses: () => addresses,
       limits: { ...defaultWireLimits, redialMaxMs: 250 },
-      onAnswer: (client, channel, fact, node) => {
+      onAnswer: (client, channel, fact, node, bytes) => {
         const request = requestOf.get(channel);
         if (request !== undefined) {
           const unsigned = this.channels.get(request)?.signed ? fact.slice(0, -1) : fact;
           options.onRedirect(client, { channel: request, fact: unsigned });
         } else if (redirects.has(channel)) options.onRedirect(client, null);
-        else options.onAnswer(client, channel, fact, node);
+        else options.onAnswer(client, channel, fact, node, bytes);
       },
       onChange: options.onChange,
     });

@@ -239,13 +239,13 @@ export class Router implements Connections {
     if (known !== undefined) return known;
     const link: GroupLink = new GroupLink(directory.network, contact, range, {
       functions,
-      onAnswer: (client, channel, fact, node) => {
+      onAnswer: (client, channel, fact, node, bytes) => {
         const sent = this.#sent.get(client);
         if (sent?.link === link) {
           sent.isAnswered = true;
           if (sent.member !== -1) link.handleAnswer(sent.member, sent.isRetried);
         }
-        onAnswer(client, channel, fact, node);
+        onAnswer(client, channel, fact, node, bytes);
       },
       onRedirect: (client, returned) => this.#handleRedirect(client, link, returned),
       onChange: (node, problem) => this.#handleChange(link, node, problem),
