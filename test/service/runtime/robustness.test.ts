@@ -31,28 +31,36 @@ function leaderOf(cluster: MemoryCluster): number {
 }
 
 /**
- * Stops a process of the leader, and returns the replies in the next 1.6 s. New commands go to the
- * other member, as those of a client that has found its leader silent.
+ * Stops a process of the leader, and returns the replies from 0.1 s to 1.6 s later. Clients that
+ * follow send new commands to the other member. The others reach it only with every second retry.
  */
-function repliesWithout(role: string, options: Partial<MemoryClusterOptions> = {}): number {
+function repliesWithout(
+  role: string,
+  follows: boolean,
+  options: Partial<MemoryClusterOptions> = {},
+): number {
   const cluster = loaded(paxosPlan, options);
   expect(cluster.run(1500)).toBeGreaterThan(0);
   const leader = leaderOf(cluster);
   cluster.process(`${role}:${leader}`).isStopped = true;
-  cluster.load.setTarget(1 - leader);
+  if (follows) cluster.load.setTarget(1 - leader);
   cluster.run(100);
   return cluster.run(1500);
 }
 
 describe('the processes of a member pause together', () => {
   test.each(['proposer', 'proposerP2a'])('another leader takes over from a stopped %s', (role) => {
-    expect(repliesWithout(role)).toBeGreaterThan(8);
+    // Each of the 8 clients gets a reply. Those that follow get further ones.
+    expect(repliesWithout(role, false)).toBeGreaterThanOrEqual(8);
+    expect(repliesWithout(role, true)).toBeGreaterThan(8);
   });
 
-  test('without the lease, a stopped component is an outage', () => {
-    // The one open command of each client may have been decided already.
-    expect(repliesWithout('proposerP2a', { limits: { pongMs: Infinity } })).toBeLessThanOrEqual(8);
-  });
+  test.each([false, true])(
+    'without the lease, a stopped component is an outage (%s)',
+    (follows) => {
+      expect(repliesWithout('proposerP2a', follows, { limits: { pongMs: Infinity } })).toBe(0);
+    },
+  );
 
   test('another leader takes over from a very slow component', () => {
     const cluster = loaded();
