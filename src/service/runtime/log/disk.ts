@@ -109,8 +109,11 @@ const fdatasyncAsync = promisify(fdatasync);
 const reserveBytes = 256 << 10;
 const smallBytes = 16 << 10;
 
-/** A write may block its thread only if the previous one took less than this. */
-const fastWriteMs = 1;
+/**
+ * A write may block its thread only if the previous one took less than this. On a busy machine, a hand-off
+ * alone takes 1 ms, so a lower limit would keep a fast disk on the thread pool.
+ */
+const fastWriteMs = 3;
 
 class PlainFile implements DiskFile {
   protected readonly handle: number;
