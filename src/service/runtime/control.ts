@@ -97,7 +97,7 @@ export interface SidecarEnvironment<From = unknown> {
 
 /** It gets all later messages to its number, except `stop`. */
 export interface Sidecar<To = unknown> {
-  readonly handle: (message: To) => unknown;
+  readonly handle: (message: To, socket?: SocketHandle) => unknown;
   readonly stop: () => Promise<void>;
 }
 

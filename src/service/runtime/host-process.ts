@@ -39,7 +39,10 @@ import { Throttle } from './throttle.ts';
 /** The path of this module. */
 export const HOST_ENTRY: string = fileURLToPath(import.meta.url);
 
-let isReporting = false;
+/** After this time, a host has usually loaded its nodes. */
+const startMs = 8_000;
+
+let hasStarted = false;
 /** Gets the reports of a host whose supervisor runs in the same process. */
 let ownSupervisor: ((message: FromHost) => void) | null = null;
 
@@ -157,18 +160,22 @@ class HostedNode {
   }
 }
 
-function handleControlMessage({ node, message }: ToHost, socket?: unknown): void {
-  if (message.kind === 'start') startReports(message);
+function handleControlMessage({ node, message }: ToHost, sent?: unknown): void {
+  const socket = sent as SocketHandle;
+  if (message.kind === 'start' && !hasStarted) {
+    hasStarted = true;
+    startReports(message);
+    setTimeout(optimizeSooner, startMs).unref();
+  }
   const sidecar = sidecars.get(node);
   if (message.kind === 'shrink') {
     shrinkHeap();
     for (const thread of threads.values()) thread.handle(message);
-  } else if (message.kind === 'sidecar')
-    sidecars.set(node, loadSidecar(node, message, socket as SocketHandle));
+  } else if (message.kind === 'sidecar') sidecars.set(node, loadSidecar(node, message, socket));
   else if (sidecar !== undefined)
     void (message.kind === 'stop'
       ? stopSidecar(node)
-      : sidecar.then(({ handle }) => handle(message)));
+      : sidecar.then(({ handle }) => handle(message, socket)));
   else if (message.kind !== 'start') (nodes.get(node) ?? threads.get(node))?.handle(message);
   else if (message.needsThread && parentPort === null) void runInThread(node, message);
   else nodes.set(node, new HostedNode(node, message));
@@ -200,12 +207,18 @@ async function runInThread(node: number, message: StartNode): Promise<void> {
 
 /** One timer serves all nodes, because waking up is most of what an idle host costs. */
 function startReports({ statusMs }: StartNode): void {
-  if (isReporting) return;
-  isReporting = true;
   setInterval(() => {
     const usage = readUsage();
     for (const node of nodes.values()) node.report(usage);
   }, statusMs).unref();
+}
+
+/**
+ * Code that runs once for each batch would stay unoptimized for minutes. Set at once, the flag adds a
+ * quarter to the CPU time of a start. Later versions of V8 have a middle tier, and lack it.
+ */
+function optimizeSooner(): void {
+  if (process.versions.v8.startsWith('11.')) setFlagsFromString('--interrupt-budget=12000');
 }
 
 async function stopAndExit(): Promise<void> {
