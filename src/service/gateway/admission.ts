@@ -45,14 +45,19 @@ export class Admission {
     this.#callers = { connections: new Budget(connectionsMax), bytes: new Budget(bytesMax) };
   }
 
-  watch(server: Server): void {
+  /** Calls `onConnections` with the number of open connections whenever it changes. */
+  watch(server: Server, onConnections?: (count: number) => void): void {
     // Node.js reports the connection below a TLS socket separately, and only the address links them.
     const plain = new Map<string, Socket>();
     const addressOf = (socket: Socket): string => `${socket.remoteAddress} ${socket.remotePort}`;
     server.on('connection', (socket) => {
       const address = addressOf(socket);
       plain.set(address, socket);
-      socket.on('close', () => plain.get(address) === socket && plain.delete(address));
+      onConnections?.(plain.size);
+      socket.on('close', () => {
+        if (plain.get(address) === socket) plain.delete(address);
+        onConnections?.(plain.size);
+      });
       this.#opened(socket);
     });
     server.on('secureConnection', (socket: Socket) => {

@@ -15,7 +15,7 @@ import { publicName, type RequestChannel, type Service, whyAmbiguous } from '../
 import { quoted } from '../client/shape.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { defer, systemClock } from '../wire/event-loop.ts';
-import { bind, type SocketHandle } from '../wire/sockets.ts';
+import { bind, type SocketHandle, unbind } from '../wire/sockets.ts';
 import type { Address } from '../wire/stream.ts';
 import { Admission } from './admission.ts';
 import { parseBody } from './json.ts';
@@ -40,12 +40,16 @@ export interface GatewayOptions {
   /** Null if the probes of the client reach all nodes. */
   readonly findAbsent: FindAbsent | null;
   readonly moreMetrics?: MoreMetrics;
+  /** Called when a connection opens or closes, with the number of open ones. */
+  readonly onConnections?: (count: number) => void;
 }
 
 export interface Gateway {
   readonly address: Address;
   /** Returns only its own, as `moreMetrics` does. */
   readonly metrics: MoreMetrics;
+  /** Takes new connections from this socket, or none if it is null. The open ones stay. */
+  readonly acceptFrom: (socket: SocketHandle | null) => void;
   /** Stops listening, and gives the requests in progress some time to finish. */
   readonly stop: () => Promise<void>;
 }
@@ -101,9 +105,13 @@ export async function startGateway(
   server.on('checkExpectation', handle);
   // Headers beyond a limit would be hidden from us, but not from the parser. Their size is bounded.
   server.maxHeadersCount = 0;
-  admission.watch(server);
+  admission.watch(server, options.onConnections);
   const bound = await bind(server, listen);
   if (bound.kind === 'err') return err({ kind: 'listen', reason: bound.error });
+  const acceptFrom = (socket: SocketHandle | null): void => {
+    if (socket === null) unbind(server);
+    else server.listen(socket);
+  };
   const stop = async (): Promise<void> => {
     routes.isStopping = true;
     const closed = new Promise((resolve) => server.close(resolve));
@@ -115,7 +123,8 @@ export async function startGateway(
     log.info({}, 'stopped');
   };
   for (const request of client.service.requests) warnOfLimits(request, log);
-  return ok({ address: bound.value.address, metrics: () => routes.metrics.asJson(), stop });
+  const metrics = () => routes.metrics.asJson();
+  return ok({ address: bound.value.address, metrics, acceptFrom, stop });
 }
 
 /** Returns what the client of a gateway needs besides its addresses and credentials. */

@@ -9,7 +9,9 @@ import type { Sidecar, SidecarEnvironment } from '../runtime/control.ts';
 import { importFunctions } from '../runtime/functions-file.ts';
 import { newLogger } from '../runtime/logger.ts';
 import { systemClock } from '../wire/event-loop.ts';
+import type { SocketHandle } from '../wire/sockets.ts';
 import { clientSettings, startGateway } from './gateway.ts';
+import { Standby, type ToStandby } from './standby.ts';
 
 export interface HostedSettings {
   readonly service: Service;
@@ -31,10 +33,12 @@ export type Question = { readonly about: 'metrics' } | { readonly about: 'absent
 
 export type ToGateway =
   | { readonly kind: 'answer'; readonly id: number; readonly items: readonly unknown[] }
-  | { readonly kind: 'metrics' };
+  | { readonly kind: 'metrics' }
+  | ToStandby;
 
 export type FromGateway =
   | { readonly kind: 'started'; readonly problem: string | null }
+  | { readonly kind: 'room'; readonly hasRoom: boolean }
   | { readonly kind: 'question'; readonly id: number; readonly question: Question }
   | { readonly kind: 'metrics'; readonly metrics: readonly object[] };
 
@@ -55,11 +59,17 @@ export async function startSidecar(
       awaited.set(++lastId, resolve);
       send({ kind: 'question', id: lastId, question });
     });
+  const standby = new Standby({
+    clock: systemClock,
+    acceptFrom: (socket) => gateway.acceptFrom(socket),
+    reportRoom: (hasRoom) => send({ kind: 'room', hasRoom }),
+  });
   const started = await startGateway({
     ...settings,
     client,
     log,
     listen: listener,
+    onConnections: (count) => standby.handleConnections(count),
     findAbsent: isProbed ? null : (waitMs) => ask({ about: 'absent', waitMs }),
     moreMetrics: () => ask({ about: 'metrics' }),
   });
@@ -71,12 +81,18 @@ export async function startSidecar(
   // If it is not ready even then, `/readyz` and every response say why.
   const report = (): void => send({ kind: 'started', problem: null });
   client.ready().then(report, report);
-  const handle = async (message: ToGateway): Promise<void> => {
+  const handle = async (message: ToGateway, socket?: SocketHandle): Promise<void> => {
     if (message.kind === 'metrics') return send({ ...message, metrics: await gateway.metrics() });
+    if (message.kind !== 'answer') return standby.handle(message, socket);
     awaited.get(message.id)?.(message.items as readonly never[]);
     awaited.delete(message.id);
   };
   // A signal to the process group and the supervisor may both ask.
   let stopped: Promise<void> | undefined;
-  return { handle, stop: () => (stopped ??= gateway.stop()) };
+  const stop = (): Promise<void> => {
+    standby.stop();
+    stopped ??= gateway.stop();
+    return stopped;
+  };
+  return { handle, stop };
 }

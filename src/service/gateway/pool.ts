@@ -1,7 +1,6 @@
 /**
- * The gateways of a deployment under `run` (ADR 55). Each runs in a host, and all accept from one
- * socket. A host that hangs or is busy thus gets no new connection, and none is refused while it
- * restarts.
+ * The gateways of a deployment under `run` (ADR 55). Each runs in a host, and all share one
+ * socket, so no connection is refused while a host restarts. `standby.ts` decides which ones accept.
  */
 
 import { EventEmitter, once } from 'node:events';
@@ -17,6 +16,7 @@ import { systemClock } from '../wire/event-loop.ts';
 import type { SharedSocket } from '../wire/sockets.ts';
 import type { FromGateway, HostedSettings, Question, ToGateway } from './hosted.ts';
 import { waitAtMost } from './readiness.ts';
+import { Acceptors } from './standby.ts';
 
 /** This path holds in the sources and in the build. */
 const module = new URL('../../service/gateway/hosted.js', import.meta.url).href;
@@ -33,7 +33,7 @@ const limits = {
 };
 
 export interface PoolOptions extends Omit<HostedSettings, 'name' | 'share'> {
-  /** Returns the hosts that should serve now. */
+  /** Returns the hosts that should serve now. The first has the likely leader. */
   readonly hosts: () => readonly Host[];
   readonly socket: SharedSocket;
   readonly deployment: Pick<Running, 'metrics' | 'silentNodes'>;
@@ -60,6 +60,7 @@ function sharesClash(a: Share, b: Share): boolean {
 export class GatewayPool {
   readonly #options: PoolOptions;
   readonly #members = new Map<Host, Member>();
+  readonly #acceptors: Acceptors<Member['child']>;
   /** The hosts whose gateway waits for its restart. */
   readonly #paused = new Set<Host>();
   readonly #recentRestarts = new Map<Host, number>();
@@ -69,6 +70,17 @@ export class GatewayPool {
 
   constructor(options: PoolOptions) {
     this.#options = options;
+    this.#acceptors = new Acceptors({
+      clock: systemClock,
+      first: () => {
+        const [host] = options.hosts();
+        return host && this.#members.get(host)?.child;
+      },
+      send: (child, message) => {
+        if (this.#isStopping) return;
+        child.send(message, message.kind === 'standBy' ? options.socket.handle : undefined);
+      },
+    });
   }
 
   /** Resolves with null once all gateways serve, or with the system error that keeps one from it. */
@@ -127,8 +139,12 @@ export class GatewayPool {
     const events = new EventEmitter();
     const onMetrics: Member['onMetrics'] = [];
     const onMessage = async (message: FromGateway): Promise<void> => {
-      if (message.kind === 'started') events.emit('started', message.problem);
-      else if (message.kind === 'metrics') onMetrics.shift()?.(message.metrics);
+      if (message.kind === 'started') {
+        if (message.problem === null) this.#acceptors.add(child);
+        events.emit('started', message.problem);
+      } else if (message.kind === 'room') {
+        this.#acceptors.handleRoom(child, message.hasRoom);
+      } else if (message.kind === 'metrics') onMetrics.shift()?.(message.metrics);
       else {
         const items = await this.#answer(host, message.question);
         child.send({ kind: 'answer', id: message.id, items });
@@ -136,7 +152,10 @@ export class GatewayPool {
     };
     const child = host.add<ToGateway, FromGateway>({
       onMessage,
-      onExit: () => events.emit('exit'),
+      onExit: () => {
+        this.#acceptors.remove(child);
+        events.emit('exit');
+      },
     });
     const name = share.count === 1 ? 'gateway' : `gateway:${share.index}`;
     const settings: HostedSettings = { ...shared, name, share };

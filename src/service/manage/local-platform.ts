@@ -47,9 +47,14 @@ export class LocalPlatform extends Platform {
     return (await Promise.all(Array.from(this.supervisors.values(), (each) => each.stop()))).flat();
   }
 
-  /** Leaves out the hosts that a group has to itself, because its plan needs all their time. */
+  /**
+   * Begins with the first host of a group that serves data. Leaves out the hosts that a group has to
+   * itself, because its plan needs all their time.
+   */
   sharedHosts(): Supervisor['sharedHosts'] {
-    const ofGroups = Array.from(this.records, ([id, { release, hosts }]) =>
+    const rank = ({ release }: GroupRecord): number => Number(isDirectory(release));
+    const records = [...this.records].sort(([, a], [, b]) => rank(a) - rank(b));
+    const ofGroups = records.map(([id, { release, hosts }]) =>
       hosts.pool === 'shared' || isDirectory(release) ? this.supervisors.get(id)?.sharedHosts : [],
     );
     return [...new Set(ofGroups.flatMap((hosts) => hosts ?? []))];

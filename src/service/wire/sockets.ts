@@ -119,6 +119,11 @@ export async function bind(
   return ok({ address: { kind: 'tcp', host: 'kind' in to ? to.host : address, port }, close });
 }
 
+/** Stops accepting. The `close` of an HTTP server would end its idle connections too. */
+export function unbind(server: Server): void {
+  net.Server.prototype.close.call(server);
+}
+
 /** A bound socket, which a message to a child process can carry. */
 export interface SocketHandle {
   readonly close: () => void;

@@ -2,8 +2,9 @@
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
+import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { soak } from '../../support/tiers.ts';
 import { freshFolder, run } from '../../tools/cli/support.ts';
 import { deploymentToken, served } from '../client/deployment.ts';
@@ -71,6 +72,37 @@ test('a plan on three hosts loses no write while each host hangs and dies', soak
   await waitForGateways(url);
   const values = await Promise.all(written.map((k) => once(`${url}/v1/get`, { k })));
   expect(values.map(({ text }) => JSON.parse(text).v)).toEqual(written.map((k) => `v${k}`));
+  expect(await stop()).toBe(0);
+});
+
+test('one gateway serves few connections, and all serve many', soak, async () => {
+  freshFolder();
+  writeFileSync('counters.ir', counters);
+  const { url, stop } = await served('counters.ir', '--tolerate=1');
+  await waitForGateways(url);
+  const counts = async (): Promise<readonly string[]> =>
+    (await once(`${url}/metrics`)).text.match(
+      /^compart_gateway_requests_total\{channel="take".*/gm,
+    ) ?? [];
+  const gatewaysUsed = async (): Promise<number> => {
+    const before = await counts();
+    for (let round = 0; round < 5; round++)
+      await Promise.all(Array.from({ length: 12 }, () => once(`${url}/v1/take`, { k: 0 })));
+    return (await counts()).filter((line) => !before.includes(line)).length;
+  };
+  // A busy machine delays pings, and all gateways then accept for a moment.
+  const patience = { timeout: 60_000 };
+  await expect.poll(gatewaysUsed, patience).toBe(1);
+  const idle = Array.from({ length: 40 }, () =>
+    connect(Number(new URL(url).port), '127.0.0.1').on('error', () => undefined),
+  );
+  const closeIdle = (): void => {
+    for (const socket of idle) socket.destroy();
+  };
+  onTestFinished(closeIdle);
+  await expect.poll(gatewaysUsed, patience).toBe(3);
+  closeIdle();
+  await expect.poll(gatewaysUsed, patience).toBe(1);
   expect(await stop()).toBe(0);
 });
 
