@@ -71,10 +71,10 @@ function measureInChildProcess({ name, machines }: Case): Row {
 
 function sizesOf({
   document,
-  saturated,
+  chosen,
 }: Optimized): Pick<Row, 'clauses' | 'stop' | 'enodes' | 'eclasses'> {
   const { enodes, eclasses, stop } = document.search;
-  const clauses = saturated.space.base.roles.flatMap((role) => role.clauses).length;
+  const clauses = chosen.saturated.space.base.roles.flatMap((role) => role.clauses).length;
   return { clauses, stop, enodes, eclasses };
 }
 

@@ -89,6 +89,7 @@ const examples: Examples = {
  */
 export const relay: RefinementRule = refinement({
   name: 'relay',
+  hidesFromClients: true,
   cites: [1],
   theorem:
     'a relayed message arrives as it would have after a longer delay on an unordered channel',

@@ -11,13 +11,12 @@ import { readsOf } from '../../src/language/ir/clause.ts';
 import { channelNamed } from '../../src/language/ir/schema.ts';
 import type { ComponentView } from '../../src/optimizer/rewrite/component-view.ts';
 import type { Forward, ScanPayload } from '../../src/optimizer/rewrite/language.ts';
-import {
-  type Condition,
-  type DraftClause,
-  type Proposal,
-  RATE_MIN,
-  type Site,
-  type Tail,
+import type {
+  Condition,
+  DraftClause,
+  Proposal,
+  Site,
+  Tail,
 } from '../../src/optimizer/rewrite/rule.ts';
 import { no, noBecauseOf, yes } from '../../src/proof/prove/condition-result.ts';
 import { fromFinding } from '../../src/proof/prove/questions.ts';
@@ -38,7 +37,7 @@ export function* tailCuts(
   accepts: (clause: KnownClause, tail: Tail) => boolean,
 ): Iterable<Proposal> {
   const movable = site.clauses.flatMap((clause) => {
-    if (site.rate(clause.clause.id) < RATE_MIN || isForwarding(site, clause)) return [];
+    if (site.rate(clause.clause.id) === 0 || isForwarding(site, clause)) return [];
     const tails = site.tails(clause).filter((tail) => accepts(clause, tail));
     return tails.length === 0 ? [] : [{ clause, tails }];
   });

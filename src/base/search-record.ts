@@ -25,25 +25,18 @@ export interface BlockingFlag {
   readonly flag: 'ordered' | 'bag' | 'lossy' | 'duplicating';
 }
 
-/** `skipped`: a design was chosen, but no rule was tried on its roles. */
-export type StopReason =
-  | 'saturated'
-  | 'skipped'
-  | 'iterations'
-  | 'nodes'
-  | 'matches'
-  | 'time'
-  | 'interrupted';
+export type StopReason = 'saturated' | 'iterations' | 'nodes' | 'matches' | 'time' | 'interrupted';
 
 /** Returns whether a limit or the user ended the search. */
 export function isEarlyStop(stop: StopReason): boolean {
-  return stop !== 'saturated' && stop !== 'skipped';
+  return stop !== 'saturated';
 }
 
 /** Statistics of one equality saturation and extraction. */
 export interface SearchReport {
   readonly enodes: number;
   readonly eclasses: number;
+  /** Those of the chosen branch. It has none if a bound has ruled out its cuts. */
   readonly iterations: number;
   readonly stop: StopReason;
   /** True if the extracted plan is optimal within the searched space. */

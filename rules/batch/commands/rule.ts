@@ -13,8 +13,11 @@ import { type ServiceRule, serviceRule } from '../../../src/optimizer/rewrite/se
  */
 export const batchCommands: ServiceRule = serviceRule({
   name: 'batch/commands',
+  label: 'batched',
   cites: [2],
   pattern: 'log[?name] => batched[?name]',
+  applies: () => ({ isBatched: true }),
+  summary: (_, role) => `orders the commands of \`${role}\` in batches`,
   theorem:
     'the elements of the batches in a log, numbered in order, are a log of the commands that the batchers received',
 });

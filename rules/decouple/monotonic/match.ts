@@ -12,12 +12,7 @@ import {
   scanTerm,
   staticNames,
 } from '../../../src/optimizer/rewrite/language.ts';
-import {
-  type DraftClause,
-  type Proposal,
-  RATE_MIN,
-  type Site,
-} from '../../../src/optimizer/rewrite/rule.ts';
+import type { DraftClause, Proposal, Site } from '../../../src/optimizer/rewrite/rule.ts';
 import { draftOf, forwardClause, isForwarding, type KnownClause } from '../../shared/cut.ts';
 
 /**
@@ -26,7 +21,7 @@ import { draftOf, forwardClause, isForwarding, type KnownClause } from '../../sh
 export function* monotonicCuts(site: Site): Iterable<Proposal> {
   for (const clause of site.clauses) {
     if (clause.clause.kind !== 'send' || isForwarding(site, clause)) continue;
-    if (site.rate(clause.clause.id) < RATE_MIN) continue;
+    if (site.rate(clause.clause.id) === 0) continue;
     const proposal = moveWithCopies(site, clause);
     if (proposal !== null) yield proposal;
   }

@@ -30,7 +30,6 @@ import {
   drafterFor,
   type Fresh,
   type Proposal,
-  RATE_MIN,
   type Site,
 } from '../../../src/optimizer/rewrite/rule.ts';
 import type { StreamNames as StreamWitness } from '../../../src/proof/certify/witness.ts';
@@ -69,7 +68,7 @@ export function* stateMachineCuts(site: Site): Iterable<Proposal> {
   const found = new Set<string>();
   for (const { name } of site.base.channels) {
     const start = derivers.get(name) ?? [];
-    if (!start.some(({ clause }) => site.rate(clause.id) >= RATE_MIN)) continue;
+    if (!start.some(({ clause }) => site.rate(clause.id) > 0)) continue;
     const inside = reachable(start, companions);
     const moved = new Set(site.clauses.filter((each) => inside.has(each)));
     const key = clausesKey(moved);

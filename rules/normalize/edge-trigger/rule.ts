@@ -22,7 +22,6 @@ import { variableTypes } from '../../../src/language/ir/typing.ts';
 import {
   type EquationRule,
   equation,
-  RATE_MIN,
   type Respelling,
   type Site,
 } from '../../../src/optimizer/rewrite/rule.ts';
@@ -33,7 +32,7 @@ function* addTriggers(site: Site): Iterable<Respelling> {
   const events = eventRelations(program, role);
   for (const clause of role.clauses) {
     const isLevel = clause.kind === 'send' && !isEventClause(clause, events);
-    if (!isLevel || isAggregating(clause) || site.rate(clause.id) < RATE_MIN) continue;
+    if (!isLevel || isAggregating(clause) || site.rate(clause.id) === 0) continue;
     const causes = causesOf(site, clause, (name) => name, []);
     if (causes === null || causes.length === 0) continue;
     yield triggered(site, clause, causes);

@@ -7,7 +7,6 @@ import {
   type PassCondition,
   type PassRule,
   passRule,
-  RATE_MIN,
 } from '../../../src/optimizer/rewrite/rule.ts';
 import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { proposeSlowPaths, type SlowPathChange } from './match.ts';
@@ -29,7 +28,7 @@ const mostlyFast: PassCondition<SlowPathChange> = {
     const related = clauses.filter(
       (clause) => readers.includes(clause) || written.includes(clause.head.relation),
     );
-    const isBusy = related.some(({ id }) => (facts.rate(role, id) ?? 1) >= RATE_MIN);
+    const isBusy = related.some(({ id }) => (facts.rate(role, id) ?? 1) > 0);
     if (!isBusy) return no(`\`${channel}\` carries too few messages to be partitioned`);
     const isSteady = columns.every(
       (column) => (facts.topValueShare(channel, column) ?? 1) >= STEADY_SHARE_MIN,
@@ -100,7 +99,7 @@ const rejected = (changes: Parameters<typeof program>[0]): Examples['rejects'][n
 export const slowPath: PassRule = passRule({
   name: 'normalize/slow-path',
   cites: [],
-  taken: 'if-needed',
+  label: 'slow-path',
   theorem:
     'a message that waits until the shared state covers it is only delayed, and it is handled in the tick in which it would have raised that state',
   choose: proposeSlowPaths,

@@ -1,12 +1,13 @@
 /** The service rule `partition/buckets`. */
 
 import { BUCKETS_RULE } from '../../../src/language/ir/design.ts';
+import type { Keys } from '../../../src/language/ir/partition-key.ts';
 import { type ServiceRule, serviceRule } from '../../../src/optimizer/rewrite/services.ts';
-import { byColumns } from '../../shared/partitioning.ts';
+import { byKeys, keyed } from '../../shared/service-keys.ts';
 
 /**
  * Divides the state of a sequential role into buckets by key, which a controller can move between
- * groups. Every plan has buckets, so `--rules` cannot leave this rule out. A role without keys has one.
+ * groups (`protocols/moves`). Every plan has buckets, so `--rules` cannot leave this rule out. A role without keys has one.
  *
  *     before   client -> log -> replica
  *     after    client -> log -> replica, which executes only the commands of its buckets
@@ -16,9 +17,13 @@ import { byColumns } from '../../shared/partitioning.ts';
  */
 export const partitionBuckets: ServiceRule = serviceRule({
   name: BUCKETS_RULE,
+  label: 'buckets',
   cites: [],
   pattern: '(replicated ?log (keyed[?keys] ?role)) => (bucketed[?keys] ?log ?role)',
+  requires: keyed,
+  applies: (keys) => ({ keys: keys as Keys }),
+  summary: (written, role, design) =>
+    `lets the state of \`${role}\` move between groups${byKeys(written, role, design)}`,
   theorem:
     'if the partitions of a sequential role refine it, then any group may serve any of its buckets',
-  keys: byColumns,
 });

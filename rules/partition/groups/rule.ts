@@ -1,7 +1,9 @@
 /** The service rule `partition/groups`. */
 
+import type { Keys } from '../../../src/language/ir/partition-key.ts';
+import { isReplicated } from '../../../src/language/ir/schema.ts';
 import { type ServiceRule, serviceRule } from '../../../src/optimizer/rewrite/services.ts';
-import { byColumns } from '../../shared/partitioning.ts';
+import { byKeys, keyed } from '../../shared/service-keys.ts';
 
 /**
  * Partitions a replicated role by key, and gives each partition a log and replicas of its own. A durable
@@ -16,9 +18,15 @@ import { byColumns } from '../../shared/partitioning.ts';
  */
 export const partitionGroups: ServiceRule = serviceRule({
   name: 'partition/groups',
+  label: 'groups',
   cites: [],
   pattern: '(replicated ?log (keyed[?keys] ?role)) => (partitioned[?keys] ?log ?role)',
+  requires: keyed,
+  applies: (keys) => ({ keys: keys as Keys, hasGroups: true }),
+  summary: (written, role, design) => {
+    const owned = isReplicated(written) ? 'a log' : 'a process';
+    return `gives each partition of \`${role}\` ${owned} of its own${byKeys(written, role, design)}`;
+  },
   theorem:
     'if the partitions of a sequential role refine it, then so do groups that each replicate one partition',
-  keys: byColumns,
 });

@@ -105,7 +105,7 @@ const unwatched: PassCondition<Change> = {
 export const replicateLattice: PassRule = passRule({
   name: 'replicate/lattice',
   cites: [],
-  taken: 'if-needed',
+  label: 'replicas',
   replicates: true,
   theorem:
     'each replica runs the original clauses on the merge of some writes, and holds the merge of all writes once no delta is buffered or in flight',

@@ -15,7 +15,7 @@ import { type Clause, readsOf } from '../../../src/language/ir/clause.ts';
 import type { Channel } from '../../../src/language/ir/program.ts';
 import { channelNamed, roleNamed } from '../../../src/language/ir/schema.ts';
 import { externalInputs } from '../../../src/optimizer/rewrite/component-view.ts';
-import { RATE_MIN, type Site } from '../../../src/optimizer/rewrite/rule.ts';
+import type { Site } from '../../../src/optimizer/rewrite/rule.ts';
 import { asComponent, clausesKey, type KnownClause, readersIn } from '../cut.ts';
 
 /** The clauses that a cut moves. */
@@ -46,13 +46,13 @@ export function setsSharingState(site: Site): readonly MovedClauses[] {
   return sharing.filter((moved) => !free.some((other) => isWithin(moved, other)));
 }
 
-/** Returns the channels with little traffic, and the relations that depend on nothing else. */
+/** Returns the channels without traffic, and the relations that depend on nothing else. */
 export const replicableNames: (site: Site) => ReadonlySet<string> = memoized((site) => {
   const component = asComponent(site.view);
   const declared = new Set(site.base.channels.map(({ name }) => name));
   const readers = readersIn(site);
   const isQuiet = (name: string): boolean =>
-    (readers.get(name) ?? []).every(({ clause }) => site.rate(clause.id) < RATE_MIN);
+    (readers.get(name) ?? []).every(({ clause }) => site.rate(clause.id) === 0);
   const names = new Set([
     ...[...readers.keys()].filter((name) => declared.has(name) && isQuiet(name)),
     ...site.view.role.relations.map(({ name }) => name),
@@ -73,7 +73,7 @@ function busyAmong(site: Site, sets: Iterable<MovedClauses>): readonly MovedClau
   for (const moved of sets) {
     const key = clausesKey(moved);
     const sent = [...moved].filter(({ clause }) => clause.kind === 'send');
-    const isBusy = sent.some(({ clause }) => site.rate(clause.id) >= RATE_MIN);
+    const isBusy = sent.some(({ clause }) => site.rate(clause.id) > 0);
     if (isBusy && !found.has(key)) found.set(key, moved);
   }
   return [...found.values()];

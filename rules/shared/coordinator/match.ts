@@ -15,12 +15,7 @@ import {
 import { partitioningPolicies } from '../../../src/language/analysis/partitioning/policies.ts';
 import type { Clause } from '../../../src/language/ir/clause.ts';
 import type { Policy } from '../../../src/optimizer/rewrite/language.ts';
-import {
-  drafterFor,
-  type Proposal,
-  RATE_MIN,
-  type Site,
-} from '../../../src/optimizer/rewrite/rule.ts';
+import { drafterFor, type Proposal, type Site } from '../../../src/optimizer/rewrite/rule.ts';
 import { asComponent, clausesKey, forwardsOf, readsGeneratedChannel } from '../cut.ts';
 import { POLICIES_MAX, printPolicy } from '../partitioning.ts';
 import { type Candidate, registerCandidate } from './conditions.ts';
@@ -104,7 +99,7 @@ function keyedSets(site: Site): readonly ReadonlySet<string>[] {
   if (channels.length < 2 || readsGeneratedChannel(site)) return [];
   const readers = readersOf(component);
   const busy = channels.filter((name) =>
-    readers.get(name)?.some((clause) => site.rate(clause.id) >= RATE_MIN),
+    readers.get(name)?.some((clause) => site.rate(clause.id) > 0),
   );
   const interacts = interactionFilter(component);
   const candidates = subsets(channels);

@@ -96,7 +96,13 @@ const logStatus = z.object({
   uncovered: z.record(z.string(), z.int()).exactOptional(),
 });
 
-const runnerUp = summary.extend({ lost: z.string() });
+const alternative = z.object({
+  name: z.string(),
+  machines: count,
+  throughput: amount,
+  bottleneck: z.string(),
+  deployment: summary.exactOptional(),
+});
 
 const channel = z.object({
   name: z.string(),
@@ -197,7 +203,11 @@ const search = z.object({
   enodes: count,
   eclasses: count,
   iterations: count,
-  stop: z.enum(['saturated', 'skipped', 'iterations', 'nodes', 'matches', 'time', 'interrupted']),
+  stop: z.preprocess(
+    // Earlier versions had this reason for a design that was pruned.
+    (stop) => (stop === 'skipped' ? 'saturated' : stop),
+    z.enum(['saturated', 'iterations', 'nodes', 'matches', 'time', 'interrupted']),
+  ),
   rules: z.record(z.string(), count),
   cutOff: z.record(z.string(), count),
   optimal: z.boolean(),
@@ -207,10 +217,12 @@ const search = z.object({
 const cost = z.object({
   objective: z.enum(['throughput', 'latency', 'machines', 'dollars']),
   model: z.string(),
+  tolerance: amount.exactOptional(),
   machinesMax: count.exactOptional(),
   cores: z.int().positive().exactOptional(),
   target: amount.exactOptional(),
   latencyMs: amount.exactOptional(),
+  alternative: z.string().exactOptional(),
   zones: z.object({ count: z.int().positive().max(zonesMax), delayMs: amount }).exactOptional(),
   routeClients: z.literal(true).exactOptional(),
 });
@@ -233,7 +245,6 @@ const schema: z.ZodType<PlanDocument> = z.object({
   design: design.exactOptional(),
   original: deployment.extend({ placement }),
   plan: deployment.extend({ channels: z.array(channel), placement }),
-  runnerUp: runnerUp.exactOptional(),
   measured: z.array(measuredPlan).exactOptional(),
   frontier: z.array(frontierPoint),
   trace: z.array(step),
@@ -243,9 +254,11 @@ const schema: z.ZodType<PlanDocument> = z.object({
   // Earlier versions wrote plans without advice.
   blocked: z.array(blocked).default([]),
   diagnoses: z.array(diagnosis).default([]),
+  shape: z.string().exactOptional(),
   logs: z.array(logStatus).exactOptional(),
   survives: survival.exactOptional(),
   requirements: assessment.exactOptional(),
+  alternatives: z.array(alternative).exactOptional(),
   replication: z.array(z.string()).exactOptional(),
   certificate,
   consistency: z.string().exactOptional(),

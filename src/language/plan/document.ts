@@ -45,8 +45,10 @@ export interface PlanDocument {
   readonly requirements?: Assessment;
   /** One sentence on how the plan meets `--consistency`. Absent without that flag. */
   readonly consistency?: string;
-  /** The second-best plan. Absent if no other plan was found. */
-  readonly runnerUp?: RunnerUp;
+  /** The design, passes and kinds of refinement, as in `batched+groups`. Earlier versions lack it. */
+  readonly shape?: string;
+  /** The best plan of each other shape, best first. Absent if this plan is itself an alternative. */
+  readonly alternatives?: readonly Alternative[];
   /** The plans that `--measure` has benchmarked, in the order of their discovery. */
   readonly measured?: readonly MeasuredPlan[];
   /** The Pareto front of machines against throughput, by ascending machines. */
@@ -196,6 +198,10 @@ export interface CostRequest {
   readonly objective: Objective;
   /** The name of the cost model. */
   readonly model: string;
+  /** The relative gain that did not justify more machines. Absent in plans of earlier versions. */
+  readonly tolerance?: number;
+  /** The shape that the search was restricted to. */
+  readonly alternative?: string;
   /** The machine cap. Absent if the request was for the fewest machines that reach the target. */
   readonly machinesMax?: number;
   /** The most hosts on one machine. Absent if the request left that at 1. */
@@ -320,10 +326,16 @@ export interface PlanChannel {
   readonly introduced: boolean;
 }
 
-/** A summary of the second-best plan under the same cap. */
-export interface RunnerUp extends DeploymentSummary {
-  /** The reason why it ranks second, such as `1 machine more for the same throughput`. */
-  readonly lost: string;
+/** The fastest plan of a shape within the machine limit, or the smallest one that meets the request. */
+export interface Alternative {
+  /** The shape, which `--alternative` takes. */
+  readonly name: string;
+  readonly machines: number;
+  /** In commands per second. */
+  readonly throughput: number;
+  readonly bottleneck: string;
+  /** It is not certified. If it is absent, the shape was pruned, and the figures are its bound. */
+  readonly deployment?: DeploymentSummary;
 }
 
 /** One plan on the Pareto front. */

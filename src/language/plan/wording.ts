@@ -155,7 +155,7 @@ export function meetsRequest({ plan, cost }: PlanDocument): boolean {
 
 /** Says why a program is unchanged. Returns null if its blocked rewrites do. */
 export function whyUnchanged(document: PlanDocument): string | null {
-  const { blocked, original, search, frontier, cost, runnerUp } = document;
+  const { blocked, original, search, frontier, cost } = document;
   if (document.requirements !== undefined && (cost.target ?? cost.latencyMs) !== undefined) {
     return 'The program meets the requirements as it is.';
   }
@@ -164,16 +164,14 @@ export function whyUnchanged(document: PlanDocument): string | null {
   // A smaller gain would be printed as 1.00x.
   const hasFasterPlan = maximizesThroughput(cost) && gain >= 1.005;
   if (!hasFasterPlan) {
-    if (blocked.length === 0 && search.stop === 'skipped') {
-      return 'Neither batches nor groups help under this cost model and machine limit.';
-    }
     if (blocked.length > 0 || search.stop !== 'saturated') return null;
     return `No rewrite helps under this cost model and machine limit. \`trace --why-not ${original.predicted.bottleneck}\` says why.`;
   }
   const fastest = `The fastest plan is predicted to give ${gain.toFixed(2)}x.`;
   // The tolerance first selects the smallest plan that is as good as the fastest.
-  const chosenGain = (runnerUp?.predicted.throughput ?? 0) / original.predicted.throughput;
-  if (chosenGain > 1 && chosenGain < gain) {
+  const gains = within.map(({ throughput }) => throughput / original.predicted.throughput);
+  const chosenGain = gains.find((each) => each * (1 + (cost.tolerance ?? 0)) >= gain) ?? gain;
+  if (chosenGain > 1.005 && chosenGain < gain) {
     return `${fastest} A smaller one, with ${chosenGain.toFixed(2)}x, is within the cost model's error of both that plan and the original.`;
   }
   return `${fastest} That gain is within the error of the cost model.`;

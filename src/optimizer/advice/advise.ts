@@ -43,7 +43,7 @@ export interface AdviceInput extends TrialContext {
   readonly solver: Solver;
 }
 
-type Advice = Pick<PlanDocument, 'blocked' | 'diagnoses' | 'replication'>;
+export type Advice = Pick<PlanDocument, 'blocked' | 'diagnoses' | 'replication'>;
 type Diagnoser = (leaf: Leaf) => Diagnosis | null;
 
 /** Returns the advice for an extracted plan. An interrupted job gets none. */

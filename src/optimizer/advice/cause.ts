@@ -10,7 +10,6 @@ import type { Checked } from '../../language/syntax/load.ts';
 import { flagNames } from '../../language/syntax/parse/parser.ts';
 import type { Obligation } from '../../proof/smt/obligation.ts';
 import { rateOf } from '../extract/measured-facts.ts';
-import { RATE_MIN } from '../rewrite/rule.ts';
 import type { Edit } from './edits.ts';
 
 /** The rules whose conditions the advice explains in terms of the source. */
@@ -37,16 +36,16 @@ export interface Cause {
   readonly example?: { readonly query: () => Obligation; readonly relations: readonly string[] };
 }
 
-/** Checks whether a clause fires for a notable share of the commands. */
+/** Checks whether a clause has fired in the profile. */
 export function isBusy({ profile, component }: Subject, { id }: Clause): boolean {
-  return rateOf(profile, component.role.name, id) >= RATE_MIN;
+  return rateOf(profile, component.role.name, id) > 0;
 }
 
 /** Returns the channels that commands arrive on, and the relations that they change. */
 export const busyNames: (subject: Subject) => ReadonlySet<string> = memoized((subject) => {
   const { role } = subject.component;
   const received = subject.profile.roles.find((each) => each.role === role.name)?.received ?? {};
-  const channels = Object.entries(received).filter(([, { messages }]) => messages >= RATE_MIN);
+  const channels = Object.entries(received).filter(([, { messages }]) => messages > 0);
   const clauses = role.clauses.filter((clause) => isBusy(subject, clause));
   return new Set([...channels.map(([name]) => name), ...clauses.map(({ head }) => head.relation)]);
 });

@@ -5,10 +5,14 @@
  * cost. The loads of all other components and the machine limit still apply.
  */
 
-import type { NodeId } from '../../egraph/ids.ts';
 import { leavesOfTree, type PlanForest, type PlanTree } from '../extract/cheapest-plan.ts';
 import type { Extracted } from '../extract/extract.ts';
-import type { Leaf, PlanClass, PlanTable } from '../extract/plan-table.ts';
+import {
+  type Leaf,
+  type PlanClass,
+  type PlanTable,
+  withEvenPartitions,
+} from '../extract/plan-table.ts';
 import { fastestWithin, sweep } from '../extract/throughput.ts';
 
 export interface Headroom {
@@ -63,7 +67,8 @@ function relieve(table: PlanTable, actual: PlanForest, limit: number): Headroom 
     if (isPartitionable(table, busiest)) return null;
     leaves.push(busiest);
     for (const each of trees.flatMap((tree) => enclosing(table, tree, busiest))) relieved.add(each);
-    plan = fastest(withEvenPartitions(table, relieved), limit) ?? actual;
+    const ideal = withEvenPartitions(table, (leaf) => Number(relieved.has(leaf)));
+    plan = fastest(ideal, limit) ?? actual;
     if (isNotable(table, plan, actual)) {
       return { leaves, throughput: 1e12 / plan.period, machines: plan.machines };
     }
@@ -97,17 +102,4 @@ function fastest(table: PlanTable, limit: number): PlanForest | null {
 
 function isNotable({ model }: PlanTable, plan: PlanForest, known: PlanForest): boolean {
   return plan.period * (1 + model.tolerance) < known.period;
-}
-
-/** Adds a partitioning of each leaf that no rule has proposed. Such a plan cannot be lowered. */
-function withEvenPartitions(table: PlanTable, leaves: ReadonlySet<Leaf>): PlanTable {
-  const extended = ({ id, nodes }: PlanClass): PlanClass => {
-    const partitioning = { node: id as NodeId, rule: '', policy: {} };
-    const added = [...leaves]
-      .filter((leaf) => nodes.includes(leaf))
-      .map((leaf) => ({ ...leaf, partitioning, shareOf: (processes: number) => 1 / processes }));
-    return { id, nodes: [...nodes, ...added] };
-  };
-  const roles = table.roles.map((role) => ({ ...role, classes: role.classes.map(extended) }));
-  return { ...table, roles };
 }

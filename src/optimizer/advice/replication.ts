@@ -74,7 +74,7 @@ export async function adviseReplication(input: Input): Promise<ReplicationAdvice
 
 function rejectionsIn({ declined }: UncheckedPlan): readonly string[] {
   return declined
-    .filter(({ rule, condition }) => rule === RULE && condition !== 'if-cheaper')
+    .filter(({ rule }) => rule === RULE)
     .map((each) => `none at ${each.at}: ${each.reason}`);
 }
 

@@ -27,19 +27,18 @@ import {
   PLAN_SCHEMA,
   type PlanDocument,
   type PlanRole,
-  type RunnerUp,
   type TraceStep,
   type UncheckedPlan,
   VERSION,
 } from '../../language/plan/document.ts';
 import { lowerPlacement } from '../../language/plan/lower.ts';
-import { explainRunnerUp } from '../../language/plan/runner-up.ts';
 import { splitsOf } from '../rewrite/clause-splits.ts';
 import type { PassStep } from '../rewrite/normalize.ts';
 import type { Application, Saturated } from '../rewrite/saturate.ts';
 import { baselineOf } from './baseline.ts';
 import { leavesOfTree, type PlacedLeaf, type PlanForest } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
+import { toleranceOf } from './cost-model.ts';
 import type { Extracted } from './extract.ts';
 import { forestAfterSteps, originalForest, placeForest, respelled, stepsOf } from './place.ts';
 import type { PlanTable } from './plan-table.ts';
@@ -100,6 +99,7 @@ export function documentOf(
   const cost: CostRequest = {
     objective: request.objective,
     model: table.model.name,
+    tolerance: toleranceOf(request.model, request.machinesMax),
     ...(extracted.isCapped ? { machinesMax: extracted.machinesMax } : {}),
     ...(request.target === null ? {} : { target: request.target }),
     ...(request.latencyMs !== undefined && { latencyMs: request.latencyMs }),
@@ -126,7 +126,6 @@ export function documentOf(
       ...groupsIn(plan.base, design),
       channels: describeChannels(original.program, plan.program),
     },
-    ...runnerUpOf(extracted, plan, cost),
     frontier: extracted.front.map((forest) => frontierPoint(lowerForest(forest))),
     trace: [...wholeProgramSteps(changes, baselines, table), ...refinements],
     declined: saturated.declined,
@@ -191,24 +190,9 @@ function commandsKey(isNominal: boolean): string {
     : measured;
 }
 
-/**
- * Describes the second-best plan. If the cap leaves no equally good plan and there is no target, it
- * is the next slower plan on the Pareto front.
- */
-function runnerUpOf(
-  extracted: Extracted,
-  plan: LoweredPlan,
-  cost: CostRequest,
-): { readonly runnerUp?: RunnerUp } {
-  const { front, forest, machinesMax } = extracted;
-  const slower = front.filter(
-    (each) => each.machines <= machinesMax && each.period > forest.period,
-  );
-  const next = extracted.runnerUp ?? (cost.target === undefined ? slower.at(-1) : undefined);
-  if (next === undefined || !extracted.reached) return {};
-  const second = lowerForest(next);
-  const lost = explainRunnerUp(deploymentOf(plan), deploymentOf(second), cost);
-  return { runnerUp: { ...summaryOfPlan(second), lost } };
+/** Describes a plan without its clauses. */
+export function summaryOfForest(forest: PlanForest): DeploymentSummary {
+  return summaryOfPlan(lowerForest(forest));
 }
 
 function frontierPoint(plan: LoweredPlan): FrontierPoint {

@@ -15,14 +15,7 @@
 
 import { at } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
-import {
-  by,
-  compareArrays,
-  compareNumbers,
-  compareStrings,
-  inOrder,
-  sorted,
-} from '../../base/order.ts';
+import { compareArrays, compareNumbers, compareStrings } from '../../base/order.ts';
 import { bestTrees, bestTreesByClass, type TreeCosts } from '../../egraph/extract/best-trees.ts';
 import type { ClassId } from '../../egraph/ids.ts';
 import type { SharedHosts } from '../../language/plan/machines.ts';
@@ -130,23 +123,6 @@ export function cheapestForest(table: PlanTable, period: number): PlanForest | n
   return trees.length < choices.length ? null : forestOf(table, trees);
 }
 
-/**
- * Returns the second cheapest plan, or null if there is none. It differs from the cheapest in the
- * one role whose second choice adds the least cost.
- */
-export function secondCheapestForest(table: PlanTable, period: number): PlanForest | null {
-  const trees: PlanTree[] = [];
-  const substitutions: Substitution[] = [];
-  for (const [at, role] of table.roles.entries()) {
-    const [first, second] = bestOfRole(role, period, 2);
-    if (first === undefined) return null;
-    trees.push(first.tree);
-    if (second !== undefined) substitutions.push({ at, first, second });
-  }
-  const [least] = sorted(substitutions, compareSubstitutions);
-  return least === undefined ? null : forestOf(table, trees.with(least.at, least.second.tree));
-}
-
 export function leavesOfTree(tree: PlanTree): readonly PlacedLeaf[] {
   return tree.kind === 'leaf' ? [tree] : [...leavesOfTree(tree.stay), ...leavesOfTree(tree.move)];
 }
@@ -218,18 +194,3 @@ function compareCosts(a: TreeCost, b: TreeCost): number {
 }
 
 const compareKeys = compareArrays(compareStrings);
-
-interface Substitution {
-  readonly at: number;
-  readonly first: Choice;
-  readonly second: Choice;
-}
-
-/** Orders substitutions by the cost that the second choice adds to the first. */
-const compareSubstitutions = inOrder<Substitution>(
-  by(({ first, second }) => second.cost.machines - first.cost.machines),
-  by(({ first, second }) => second.cost.picoseconds - first.cost.picoseconds),
-  by(({ first, second }) => second.cost.hops - first.cost.hops),
-  by(({ first, second }) => second.cost.components - first.cost.components),
-  by(({ at }) => at),
-);

@@ -7,11 +7,13 @@
 
 import type { TimeSliced } from '../../base/time-slice.ts';
 import type { FrontierPoint } from '../../language/plan/document.ts';
-import { type Introduced, viewComponent } from '../rewrite/component-view.ts';
+import { viewComponent } from '../rewrite/component-view.ts';
+import type { Saturated } from '../rewrite/saturate.ts';
 import type { Measured } from './component-load.ts';
-import { outcomeOf, tableWithRouteCosts } from './costly-routes.ts';
+import { tablesWithRouteCosts } from './costly-routes.ts';
 import { type Extracted, extractPlan } from './extract.ts';
 import type { PlanRoot, PlanSpace, SearchedSpace } from './plan-table.ts';
+import { predictForest } from './predict.ts';
 
 /**
  * Returns the best plan for the same request if clients routed, or null unless its throughput
@@ -20,31 +22,35 @@ import type { PlanRoot, PlanSpace, SearchedSpace } from './plan-table.ts';
  */
 export function* predictClientRouting(
   chosen: Extracted,
-  { base, space: searched, roots: all, introduced }: SearchedSpace & { introduced: Introduced },
+  { base, space: searched, roots: all }: SearchedSpace,
+  { applications, space: { introduced } }: Saturated,
   measured: Measured,
   given: Measured,
 ): TimeSliced<FrontierPoint | null> {
   const { request } = chosen;
   if (request.objective === 'latency') return null;
-  const roots = all.map((root) => behindRelay(searched, root));
+  const roots = all.map((root) => behindRelay(searched, root, applications));
   if (roots.every((root) => all.includes(root))) return null;
   const space: PlanSpace = {
     planNodes: searched.planNodes,
     viewOf: (id) =>
       viewComponent(base, introduced, { ...searched.viewOf(id).component, relayed: [] }),
   };
-  const table = yield* tableWithRouteCosts({ base, space, roots }, measured, given, request);
-  const routed = yield* extractPlan([table], given, request);
-  const { machines, predicted } = outcomeOf(routed).document.plan;
-  const notable =
-    outcomeOf(chosen).document.plan.predicted.throughput * (1 + request.model.tolerance);
-  return predicted.throughput > notable ? { machines, throughput: predicted.throughput } : null;
+  const tables = yield* tablesWithRouteCosts({ base, space, roots }, measured, given, request);
+  const { forest } = yield* extractPlan(tables, given, request);
+  if (forest.period * (1 + request.model.tolerance) >= chosen.forest.period) return null;
+  return { machines: forest.machines, throughput: predictForest(forest).prediction.throughput };
 }
 
 /** Returns the plans of the component behind the role's relay, or `root` if it has no relay. */
-function behindRelay(space: PlanSpace, root: PlanRoot): PlanRoot {
+function behindRelay(
+  space: PlanSpace,
+  root: PlanRoot,
+  applications: Saturated['applications'],
+): PlanRoot {
   for (const node of space.planNodes(root.plan)) {
-    if (node.kind === 'decouple' && node.rule === 'relay') return { ...root, plan: node.move };
+    if (node.kind === 'decouple' && applications.get(node.node)?.rule.hidesFromClients)
+      return { ...root, plan: node.move };
   }
   return root;
 }

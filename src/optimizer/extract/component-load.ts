@@ -25,7 +25,6 @@ import type {
 } from '../../language/plan/load-profile.ts';
 import type { ComponentView } from '../rewrite/component-view.ts';
 import { mapWork, type Work } from './cost-model.ts';
-import type { Count } from './count.ts';
 import { functionTime, type RouteTimes } from './function-time.ts';
 import { observedChannel, observedKey } from './instrument.ts';
 
@@ -38,6 +37,17 @@ export interface Measured {
   readonly routeTimes?: RouteTimes;
   /** The numbers of batchers and groups that extraction may choose. */
   readonly counts?: readonly Count[];
+}
+
+/** A number that extraction may choose. */
+export interface Count {
+  /** The parameter that holds it. The program was profiled with the least value, `min`. */
+  readonly parameter: string;
+  readonly min: number;
+  /** The role whose members it counts. Null if it counts the groups of the parameter's family. */
+  readonly role: string | null;
+  /** Returns the busiest copy's share of the work. It does not increase with the number. */
+  readonly shareOf: (count: number) => number;
 }
 
 export interface ComponentLoad {

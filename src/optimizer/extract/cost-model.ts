@@ -109,3 +109,8 @@ export function toleranceOf(
 export function timeOf(work: Work, costs: Work): number {
   return workTerms.reduce((sum, term) => sum + work[term] * costs[term], 0);
 }
+
+/** Checks whether a model prices the work of a process whose inputs have queued up. */
+export function batchesInputs({ work }: CostModel): boolean {
+  return work.batch > 0;
+}

@@ -11,9 +11,8 @@
 import type { TimeSliced } from '../../base/time-slice.ts';
 import type { NodeId } from '../../egraph/ids.ts';
 import type { Measured } from './component-load.ts';
-import { type Extracted, type ExtractRequest, extractPlan } from './extract.ts';
+import { type ExtractRequest, extractPlan } from './extract.ts';
 import { declaresCosts, evaluationTimer, type RouteTimes } from './function-time.ts';
-import { isBetter, type PlanOutcome } from './if-cheaper.ts';
 import { stepsOf } from './place.ts';
 import {
   leavesOf,
@@ -22,19 +21,18 @@ import {
   type SearchedSpace,
   spaceWithout,
 } from './plan-table.ts';
-import { predictForest } from './predict.ts';
 
-/** Like `planTable`, but with the expensive routes of the best plan, for which its senders pay. */
-export function* tableWithRouteCosts(
+/** Like `planTable`. If the best plan has expensive routes, a second table has them and their costs. */
+export function* tablesWithRouteCosts(
   searched: SearchedSpace,
   measured: Measured,
   given: Measured,
   request: ExtractRequest,
-): TimeSliced<PlanTable> {
+): TimeSliced<readonly PlanTable[]> {
   const whole = yield* planTable(searched, measured, request.model);
   const routes = declaresCosts(searched.base) ? costlyRoutes(whole) : new Map<NodeId, RouteTimes>();
-  if (routes.size === 0) return whole;
-  function* extractWith(allowed: readonly NodeId[]): TimeSliced<[PlanTable, Extracted]> {
+  if (routes.size === 0) return [whole];
+  const tableWith = (allowed: readonly NodeId[]): TimeSliced<PlanTable> => {
     const routeTimes = new Map<string, number>();
     for (const [channel, time] of allowed.flatMap((node) => [...(routes.get(node) ?? [])])) {
       routeTimes.set(channel, Math.max(time, routeTimes.get(channel) ?? 0));
@@ -42,25 +40,17 @@ export function* tableWithRouteCosts(
     const isExcluded = (node: NodeId): boolean => routes.has(node) && !allowed.includes(node);
     const space = spaceWithout(searched.space, isExcluded);
     const loads = { ...measured, routeTimes };
-    const table = yield* planTable({ ...searched, space }, loads, request.model);
-    return [table, yield* extractPlan([table], given, request)];
-  }
-  const [freeTable, free] = yield* extractWith([]);
+    return planTable({ ...searched, space }, loads, request.model);
+  };
+  const free = yield* tableWith([]);
   for (let allowed = [...routes.keys()]; allowed.length > 0; ) {
-    const [paidTable, paid] = yield* extractWith(allowed);
-    const used = stepsOf(paid.forest).flatMap(({ node }) => (routes.has(node) ? [node] : []));
-    if (used.length === allowed.length) {
-      return isBetter(outcomeOf(paid), outcomeOf(free), request) ? paidTable : freeTable;
-    }
+    const paid = yield* tableWith(allowed);
+    const { forest } = yield* extractPlan([paid], given, request);
+    const used = stepsOf(forest).flatMap(({ node }) => (routes.has(node) ? [node] : []));
+    if (used.length === allowed.length) return [free, paid];
     allowed = used;
   }
-  return freeTable;
-}
-
-/** Returns the machines and predictions of an extracted plan, without building its document. */
-export function outcomeOf({ forest, reached }: Extracted): PlanOutcome {
-  const { machines, prediction } = predictForest(forest);
-  return { reached, document: { plan: { machines, predicted: prediction } } };
+  return [free];
 }
 
 /** Returns the partitionings whose keys take time to compute, with the channels that they route. */

@@ -1,15 +1,43 @@
 /** The numbers of batchers and groups, which `service-counts.ts` solves. */
 
-/** A number that extraction may choose. */
-export interface Count {
-  /** The parameter that holds it. The program was profiled with the least value, `min`. */
-  readonly parameter: string;
-  readonly min: number;
-  /** The role whose members it counts. Null if it counts the groups of the parameter's family. */
-  readonly role: string | null;
-  /** Returns the busiest copy's share of the work. It does not increase with the number. */
-  readonly shareOf: (count: number) => number;
-}
+import { defined } from '../../base/assert.ts';
+import { sum } from '../../base/collections.ts';
+import type { Keys } from '../../language/ir/partition-key.ts';
+import { channelNamed, isRequest } from '../../language/ir/schema.ts';
+import type { Family, ServiceParts } from '../../language/replication/design.ts';
+import { type Arrival, type Count, type Measured, roleLoads } from './component-load.ts';
+import { busiestGroupShare, busiestShare } from './skew.ts';
 
 /** The values of counts, by parameter. */
 export type Counts = Readonly<Record<string, number>>;
+
+export function groupCount(
+  measured: Measured,
+  { front, groups }: Family,
+  keys: Keys,
+  commandsByBucket: Parameters<typeof busiestGroupShare>[0],
+): Count {
+  const load = defined(roleLoads(measured).get(front), 'a role has a load');
+  const isRouted = ({ channel }: Arrival) => channelNamed(measured.program, channel)?.group;
+  const byKey = busiestShare({ ...load, arrivals: load.arrivals.filter(isRouted) }, keys);
+  const byBucket = busiestGroupShare(commandsByBucket);
+  const shareOf = (count: number): number => Math.max(byKey(count), byBucket(count));
+  return { parameter: groups, min: 2, role: null, shareOf };
+}
+
+export function batcherCount(
+  measured: Measured,
+  { batcher, batchers, batchersMin: min, inputs }: ServiceParts,
+): Count {
+  const load = defined(roleLoads(measured).get(batcher), 'a batcher has a load');
+  const commands = load.arrivals.filter(({ channel }) => inputs.includes(channel));
+  const requests = commands.filter(({ channel }) => isRequest(measured.program, channel));
+  // Other roles send to the first batchers only, so more batchers share only the clients' commands.
+  const shared = messagesOf(requests) / messagesOf(commands) || 0;
+  const shareOf = (count: number): number => 1 - shared + (shared * min) / count;
+  return { parameter: batchers, min, role: batcher, shareOf };
+}
+
+function messagesOf(arrivals: readonly Arrival[]): number {
+  return sum(arrivals.map(({ messages }) => messages));
+}

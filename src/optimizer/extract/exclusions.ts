@@ -15,7 +15,6 @@ import type { Argument } from '../../proof/certify/witness.ts';
 import { type ConditionResult, no, yes } from '../../proof/prove/condition-result.ts';
 import type { Match, PassMatch, Rule } from '../rewrite/rule.ts';
 import type { Application, Saturated } from '../rewrite/saturate.ts';
-import { type PlanSpace, spaceWithout } from './plan-table.ts';
 
 /** After this many refusals a whole rule is excluded, because each one costs an extraction. */
 const refusalsMax = 6;
@@ -48,17 +47,21 @@ export class Exclusions {
   }
 
   /** Stops offering the rewrites whose doubts are open. Returns true if there were any. */
-  closeDoubts({ applications }: Saturated): boolean {
+  closeDoubts(searched: readonly Saturated[]): boolean {
     const wereOffered = this.#offersDoubted;
     this.#offersDoubted = false;
-    const isOpen = ({ doubt }: Application) =>
-      doubt !== null && !this.#doubts.has(rejectionKey(doubt));
-    return wereOffered && [...applications.values()].some(isOpen);
+    const all = searched.flatMap(({ applications }) => [...applications.values()]);
+    return wereOffered && all.some((each) => this.isOpen(each));
+  }
+
+  /** Checks whether a rewrite has a doubt on which the checker has given no verdict. */
+  isOpen({ doubt }: Application): boolean {
+    return doubt !== null && !this.#doubts.has(rejectionKey(doubt));
   }
 
   /**
    * Excludes a step. `application` is null for a pass or a design. Later passes build on its result, so a pass
-   * is excluded as a whole and the search is repeated.
+   * is excluded as a whole.
    */
   add(record: RejectedRewrite, application: Application | null): void {
     this.rejected.push(record);
@@ -71,15 +74,7 @@ export class Exclusions {
     return !this.#passes.has(rule);
   }
 
-  /** Returns the searched space without the excluded refinements. */
-  spaceLeft({ space, applications }: Saturated): PlanSpace {
-    return spaceWithout(space, (node) => {
-      const application = applications.get(node);
-      return application !== undefined && this.#isExcluded(application);
-    });
-  }
-
-  #isExcluded(application: Application): boolean {
+  excludes(application: Application): boolean {
     const { rule, doubt } = application;
     const refusals = this.rejected.filter((each) => each.rule === rule.name);
     if (this.#applications.has(application) || refusals.length >= refusalsMax) return true;

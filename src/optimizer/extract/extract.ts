@@ -9,10 +9,10 @@ import type { TimeSliced } from '../../base/time-slice.ts';
 import { machinesOf } from '../../language/ir/size.ts';
 import type { Objective } from '../../language/plan/document.ts';
 import { baselineOf } from './baseline.ts';
-import { type PlanForest, secondCheapestForest } from './cheapest-plan.ts';
+import type { PlanForest } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
 import { type CostModel, toleranceOf } from './cost-model.ts';
-import { searchByLatencyTimeSliced } from './latency.ts';
+import { type LatencyRanking, searchByLatencyTimeSliced } from './latency.ts';
 import { originalForest } from './place.ts';
 import type { PlanTable } from './plan-table.ts';
 import { predictForest } from './predict.ts';
@@ -57,8 +57,8 @@ export interface Extracted {
   readonly interrupted: boolean;
   /** False if no plan under the cap reaches the target. */
   readonly reached: boolean;
-  /** The second-best plan under the cap, or null if there is none. */
-  readonly runnerUp: PlanForest | null;
+  /** The most picoseconds per command that the request accepts. */
+  readonly periodMax: number;
   /**
    * True if the plan is optimal in the searched space. The dynamic program always is (see
    * `cheapest-plan.ts`), and the latency search is unless it was cut off. Shared hosts need not be.
@@ -76,7 +76,7 @@ export const PICOSECONDS_PER_SECOND = 1e12;
  * Extracts the best plan. An interruption thins out the Pareto front and cuts the latency search
  * short.
  *
- * `tables` has one table for each variant of the program, that of the original first. `given` is the
+ * `tables` has the tables of all branches of the search, that of the original first. `given` is the
  * original before any whole-program pass, which sets the default cap and the throughput to keep.
  */
 export function* extractPlan(
@@ -92,29 +92,23 @@ export function* extractPlan(
     FRONT_FACTOR * machinesMax,
     machinesMax,
   );
-  const problem = {
-    tables,
-    request,
-    machinesMax,
-    period: request.latencyMs === undefined ? baseline.period : Number.POSITIVE_INFINITY,
-    periodSweep,
-    front: points,
-  };
-  const { ranked, optimal, latencyBinds = false } = yield* rankWithinLatency(problem);
+  const kept = request.latencyMs === undefined ? baseline.period : Infinity;
+  const periodMax = request.target === null ? kept : PICOSECONDS_PER_SECOND / request.target;
+  const problem = { tables, request, machinesMax, periodMax, periodSweep, front: points };
+  const { best, optimal, latencyBinds = false } = yield* chooseWithinLatency(problem);
   const isInterrupted = yield;
-  const [best, second] = ranked;
   const forest = best ?? originalForest(at(tables, 0));
   return {
     table: forest.table,
     request,
     machinesMax,
     isCapped: isCapped(request),
-    front: best === undefined ? points : withPlan(points, best),
+    front: best === null ? points : withPlan(points, best),
     pointsLeftOut: !complete,
     interrupted: isInterrupted,
     forest,
-    reached: best !== undefined,
-    runnerUp: second ?? null,
+    reached: best !== null,
+    periodMax,
     optimal: optimal && forest.shared === undefined,
     latencyBinds,
   };
@@ -146,17 +140,21 @@ interface Problem {
   readonly tables: readonly PlanTable[];
   readonly request: ExtractRequest;
   readonly machinesMax: number;
-  /** The picoseconds per command to keep without a target. */
-  readonly period: number;
+  /** The picoseconds per command of the target, or else those to keep. */
+  readonly periodMax: number;
   readonly periodSweep: Sweep;
   readonly front: readonly PlanForest[];
 }
 
-interface Ranking {
-  /** Plans that meet the cap and the target, best first. Empty if there are none. */
-  readonly ranked: readonly PlanForest[];
+interface Choice {
+  /** Null if no plan meets the cap and the target. */
+  readonly best: PlanForest | null;
   readonly optimal: boolean;
   readonly latencyBinds?: boolean;
+}
+
+export function maximizesThroughput({ objective, target }: ExtractRequest): boolean {
+  return objective === 'throughput' && target === null;
 }
 
 /** Returns the predicted latency without load in milliseconds, which is infinite if no command is answered. */
@@ -165,68 +163,65 @@ export function latencyOf(forest: PlanForest): number {
 }
 
 /** Latency is no sum over components. If the best plan is too slow, the enumerated ones compete. */
-function* rankWithinLatency(problem: Problem): TimeSliced<Ranking> {
+function* chooseWithinLatency(problem: Problem): TimeSliced<Choice> {
   const { request, tables, machinesMax } = problem;
-  const { latencyMs, objective, target } = request;
-  const free = yield* rankPlans(problem);
-  if (latencyMs === undefined) return free;
+  const { latencyMs = Infinity } = request;
+  const free = yield* choose(problem);
   const isPrompt = (forest: PlanForest): boolean => latencyOf(forest) <= latencyMs;
-  if (free.ranked.slice(0, 1).every(isPrompt))
-    return { ...free, ranked: free.ranked.filter(isPrompt) };
+  if (latencyMs === Infinity || free.best === null || isPrompt(free.best)) return free;
   const fastest = tables.flatMap(
     (table) => fastestWithin(sweep([table], machinesMax), machinesMax) ?? [],
   );
   const { ranked } = yield* rankByLatency({
     ...problem,
     front: [...problem.front, ...fastest],
-    machinesMax: isCapped(request) ? machinesMax : Number.POSITIVE_INFINITY,
+    machinesMax: isCapped(request) ? machinesMax : Infinity,
   });
   const smallestFirst = sortedBy(ranked.filter(isPrompt), ({ machines }) => machines);
-  const maximizes = objective === 'throughput' && target === null;
-  const best = maximizes ? sortedBy(smallestFirst, ({ period }) => period) : smallestFirst;
-  return { ranked: best, optimal: false, latencyBinds: true };
+  const [best = null] = maximizesThroughput(request)
+    ? sortedBy(smallestFirst, ({ period }) => period)
+    : smallestFirst;
+  return { best, optimal: false, latencyBinds: true };
 }
 
-function* rankPlans(problem: Problem): TimeSliced<Ranking> {
-  const { request, machinesMax, tables } = problem;
-  const { objective, target } = request;
-  if (objective === 'latency') return yield* rankByLatency(problem);
-  if (objective === 'throughput' && target === null) {
-    return { ranked: rankByThroughput(problem), optimal: true };
+function* choose(problem: Problem): TimeSliced<Choice> {
+  const { request, machinesMax, tables, periodMax } = problem;
+  if (request.objective === 'latency') {
+    const { ranked, complete } = yield* rankByLatency(problem);
+    return { best: ranked[0] ?? null, optimal: complete };
   }
+  if (maximizesThroughput(request)) return { best: chooseByThroughput(problem), optimal: true };
   // All machines have the same price, so the fewest machines also cost the fewest dollars.
-  const period = target === null ? problem.period : PICOSECONDS_PER_SECOND / target;
-  const cap = isCapped(request) ? machinesMax : Number.POSITIVE_INFINITY;
-  // Of the plans with the fewest machines, only the fastest is not dominated.
-  const fewest = cheapestPlan(tables, period)?.machines;
-  const fastest = fewest === undefined ? null : fastestWithin(sweep(tables, fewest), fewest);
-  const shortest = Math.min(period, fastest?.period ?? period);
-  const slowest = Math.min(
-    period,
-    shortest * (1 + toleranceOf(request.model, request.machinesMax)),
-  );
-  const ranked = withFewestNodes(cheapestAt(tables, shortest, cap), tables, slowest);
-  const fitsUnchanged = target === null && originalForest(at(tables, 0)).machines <= cap;
-  if (ranked.length > 0 || !fitsUnchanged) return { ranked, optimal: true };
+  const cap = isCapped(request) ? machinesMax : Infinity;
+  const fewest = cheapestPlan(tables, periodMax)?.machines ?? Infinity;
+  if (fewest < Infinity && fewest <= cap) {
+    // Of the plans with the fewest machines, only the fastest is not dominated.
+    const shortest = fastestWithin(sweep(tables, fewest), fewest)?.period ?? periodMax;
+    const margin = 1 + toleranceOf(request.model, request.machinesMax);
+    return {
+      best: simplestPlan(tables, fewest, Math.min(periodMax, shortest * margin)),
+      optimal: true,
+    };
+  }
   // Buckets take some of the original's throughput, which no allowed rewrite may win back.
-  return { ranked: rankByThroughput(problem), optimal: true };
+  const fitsUnchanged = request.target === null && originalForest(at(tables, 0)).machines <= cap;
+  return { best: fitsUnchanged ? chooseByThroughput(problem) : null, optimal: true };
 }
 
 /**
- * Returns the best plan and a runner-up. Machines are spent only on gains above the model's
- * tolerance, so the best plan is the smallest one within the tolerance of the fastest. If it does
- * not beat the original by the tolerance either, the original is best. A larger plan that was passed
- * over in this way is the runner-up.
+ * Machines are spent only on gains above the model's tolerance, so the best plan is the smallest one
+ * within the tolerance of the fastest. If it does not beat the original by the tolerance either, the
+ * original is best.
  */
-function rankByThroughput({
+function chooseByThroughput({
   tables,
   request,
   machinesMax,
   periodSweep,
-  period: baseline,
-}: Problem): readonly PlanForest[] {
+  periodMax: baseline,
+}: Problem): PlanForest | null {
   const best = fastestWithin(periodSweep, machinesMax);
-  if (best === null) return [];
+  if (best === null) return null;
   // Winning back what the buckets cost is no reason for a plan that serves less on each machine.
   const root = originalForest(at(tables, 0));
   const rootServesMore =
@@ -244,57 +239,45 @@ function rankByThroughput({
   const isOriginal = fastestWithin(periodSweep, nearThat.machines - 1) === null;
   const keepsOriginal = isOriginal && nearThat.machines < nearBest.machines;
   const chosen = keepsOriginal ? nearThat : nearBest;
-  const larger = keepsOriginal ? nearBest : best;
-  const [first, second] = cheapestAt(tables, chosen.period, machinesMax);
-  const next = chosen.machines < larger.machines ? larger : second;
-  const ranked = [first, next].filter((forest) => forest !== undefined);
   const slowest = Math.min(best.period * margin, chosen.period <= original ? original : Infinity);
-  return withFewestNodes(ranked, tables, slowest);
+  return simplestPlan(tables, chosen.machines, Math.max(slowest, chosen.period));
 }
 
 /**
- * More groups on the same hosts are packed more evenly, but have smaller batches and more timers. So a
- * plan with fewer nodes goes first, if it needs no more machines and meets the period `slowest`.
+ * Returns the fastest plan on these machines, unless a simpler one meets the period `slowest`. A plan is
+ * simpler if it has fewer passes and client routes. More groups on the same hosts are packed more
+ * evenly, but have smaller batches and more timers, so it is also simpler if it has fewer nodes.
  */
-function withFewestNodes(
-  ranked: readonly PlanForest[],
-  tables: readonly PlanTable[],
+function simplestPlan(
+  all: readonly PlanTable[],
+  machines: number,
   slowest: number,
-): readonly PlanForest[] {
-  const [first] = ranked;
-  if (first?.shared === undefined) return ranked;
+): PlanForest | null {
+  const enough = cheapestOfEach(all, slowest).filter((each) => each.machines <= machines);
+  const fewestExtras = Math.min(...enough.map(({ table }) => table.extras ?? 0));
+  const tables = all.filter(({ extras = 0 }) => extras <= fewestExtras);
+  const found = fastestWithin(sweep(tables, machines), machines);
+  const fastest = cheapestPlan(tables, Math.min(slowest, found?.period ?? slowest));
+  if (fastest?.shared === undefined) return fastest;
   const nodesOf = (forest: PlanForest): number =>
     forest.shared ? machinesOf(forest.table.searched.base) : forest.machines;
-  const others = cheapestOfEach(tables, slowest).filter(
-    (each) => each.machines <= first.machines && nodesOf(each) < nodesOf(first),
-  );
-  const [simplest] = sortedBy(others, nodesOf);
-  return simplest === undefined ? ranked : [simplest, first];
-}
-
-/** Returns the two cheapest plans for a period, as far as they fit under the cap. */
-function cheapestAt(
-  tables: readonly PlanTable[],
-  period: number,
-  cap: number,
-): readonly PlanForest[] {
-  const [first, ...others] = cheapestOfEach(tables, period);
-  if (first === undefined) return [];
-  const seconds = [secondCheapestForest(first.table, period) ?? [], others].flat();
-  const [second] = sortedBy(seconds, ({ machines }) => machines);
-  return [first, ...(second ? [second] : [])].filter((forest) => forest.machines <= cap);
+  const others = enough.filter(({ table }) => (table.extras ?? 0) <= fewestExtras);
+  return at(sortedBy([fastest, ...others], nodesOf), 0);
 }
 
 /** Only the original's cuts are enumerated. A design adds a hop, so it helps only to meet a target. */
-function* rankByLatency({ tables, request, machinesMax, front }: Problem): TimeSliced<Ranking> {
-  const period =
-    request.target === null ? Number.POSITIVE_INFINITY : PICOSECONDS_PER_SECOND / request.target;
-  const { ranked, complete } = yield* searchByLatencyTimeSliced(at(tables, 0), {
+function rankByLatency({
+  tables,
+  request,
+  machinesMax,
+  front,
+}: Problem): TimeSliced<LatencyRanking> {
+  const period = request.target === null ? Infinity : PICOSECONDS_PER_SECOND / request.target;
+  return searchByLatencyTimeSliced(at(tables, 0), {
     cap: machinesMax,
     period,
     tolerance: toleranceOf(request.model, request.machinesMax),
     latencyOf: (forest) => predictForest(forest).prediction.latencyMs ?? 0,
     known: [...front, ...cheapestOfEach(tables.slice(1), period)],
   });
-  return { ranked, optimal: complete };
 }

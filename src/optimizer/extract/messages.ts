@@ -27,6 +27,7 @@ type Table = {
     readonly enough: number;
     readonly limitedBy: readonly string[];
   };
+  readonly CM0009: { readonly name: string; readonly words: readonly string[] };
 };
 
 export const costModelMessages: Messages<Table> = defineMessages<Table>()({
@@ -105,5 +106,16 @@ export const costModelMessages: Messages<Table> = defineMessages<Table>()({
         help: [`${remedy}, or relax to \`--zones 1\``],
       };
     },
+  },
+  CM0009: {
+    title: 'an alternative that the program does not have',
+    remedy: 'Give one of the names that `optimize trace` lists for the same program and flags.',
+    render: ({ name, words }) => ({
+      message: `the program has no alternative \`${name}\``,
+      help: [
+        '`optimize trace` lists its alternatives, if it gets the same program and flags',
+        `a name is \`direct\`, or joins some of these words with \`+\`: ${words.join(', ')}`,
+      ],
+    }),
   },
 });

@@ -16,7 +16,6 @@ import type {
 } from '../../language/plan/document.ts';
 import { lowerPlacement } from '../../language/plan/lower.ts';
 import { type Hardware, placeOnMachines } from '../../language/plan/machines.ts';
-import { explainRunnerUp } from '../../language/plan/runner-up.ts';
 import { type Subject, survivalOf } from '../../language/plan/survival.ts';
 import type { PlanForest } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
@@ -121,7 +120,11 @@ export function onCluster(document: UncheckedPlan, cluster: Cluster): UncheckedP
   const [original, plan] = [placed(document.original), placed(document.plan)];
   const limit = cluster.machines === null ? {} : { machinesMax: cluster.machines };
   const cost = { ...document.cost, ...limit, cores };
-  const second = document.runnerUp && placed(document.runnerUp);
+  const alternatives = document.alternatives?.map((each) => {
+    if (!each.deployment) return { ...each, machines: Math.ceil(each.machines / cores) };
+    const deployment = placed(each.deployment);
+    return { ...each, machines: deployment.machines, deployment };
+  });
 
   const points = document.frontier.map((point): FrontierPoint => {
     const deployment = placed(defined(point.deployment, 'a new front has its deployments'));
@@ -150,7 +153,7 @@ export function onCluster(document: UncheckedPlan, cluster: Cluster): UncheckedP
     cost,
     original,
     plan,
-    ...(second && { runnerUp: { ...second, lost: explainRunnerUp(plan, second, cost) } }),
+    ...(alternatives && { alternatives }),
     frontier: sortedBy(
       points.filter((point) => !isDominated(point)),
       ({ machines }) => machines,

@@ -15,9 +15,9 @@ import type { Hardware } from '../../language/plan/machines.ts';
 import type { ComponentView } from '../rewrite/component-view.ts';
 import type { Forward, Policy } from '../rewrite/language.ts';
 import type { PlanNode } from '../rewrite/space.ts';
-import { type ComponentLoad, componentLoad, type Measured } from './component-load.ts';
+import { type ComponentLoad, type Count, componentLoad, type Measured } from './component-load.ts';
 import { type CostModel, timeOf } from './cost-model.ts';
-import type { Count, Counts } from './count.ts';
+import type { Counts } from './count.ts';
 import { type CommandPath, commandPath } from './critical-path.ts';
 import { busiestShare, heaviestShare } from './skew.ts';
 
@@ -122,6 +122,8 @@ export interface PlanTable {
   readonly chosen: Counts;
   /** Present if nodes may share the hosts of such machines. */
   readonly sharedOn?: Hardware;
+  /** The number of passes and client routes that its plans need. A plan must gain by them. */
+  readonly extras?: number;
 }
 
 /** Builds the plan table, with one plan class per time slice. */
@@ -169,6 +171,31 @@ export function leavesOf(table: Pick<PlanTable, 'roles'>): readonly Leaf[] {
     .flatMap(({ classes }) => classes)
     .flatMap(({ nodes }) => nodes)
     .filter((node) => node.kind === 'leaf');
+}
+
+/**
+ * Adds a partitioning of each leaf that no rule has proposed, to find a bound. It divides this share of
+ * the leaf's work evenly, at no cost. A plan with it cannot be lowered.
+ */
+export function withEvenPartitions(
+  table: PlanTable,
+  divisibleOf: (leaf: Leaf) => number,
+): PlanTable {
+  const extended = ({ id, nodes }: PlanClass): PlanClass => {
+    const partitioning = { node: id as NodeId, rule: '', policy: {} };
+    const added = nodes.flatMap((leaf) => {
+      if (leaf.kind === 'cut' || !(divisibleOf(leaf) > 0)) return [];
+      const rest = 1 - divisibleOf(leaf);
+      return {
+        ...leaf,
+        partitioning,
+        shareOf: (processes: number) => Math.max(rest, 1 / processes),
+      };
+    });
+    return { id, nodes: [...nodes, ...added] };
+  };
+  const roles = table.roles.map((role) => ({ ...role, classes: role.classes.map(extended) }));
+  return { ...table, roles };
 }
 
 interface Context {

@@ -10,7 +10,7 @@ import { type Cluster, machinesFor } from './on-machines.ts';
 import type { PlanTable } from './plan-table.ts';
 import { cheapestOfEach } from './throughput.ts';
 
-/** The tables of all variants, and the machines on which their plans are placed. */
+/** The tables of all branches, and the machines on which their plans are placed. */
 export interface Choices {
   readonly tables: readonly PlanTable[];
   readonly cluster: Cluster;
@@ -54,7 +54,7 @@ function binding(
   return binds;
 }
 
-/** Returns the cheapest plan of each variant for the target, as far as it keeps the other limits. */
+/** Returns the cheapest plan of each table for the target, as far as it keeps the other limits. */
 function plansWithin(
   { tables, cluster }: Choices,
   { target, latency, machines }: Limits,

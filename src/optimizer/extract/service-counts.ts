@@ -12,7 +12,8 @@ import { memoized } from '../../base/memoized.ts';
 import { withParameters } from '../../language/ir/constant.ts';
 import { familyOf } from '../../language/ir/size.ts';
 import { bestOfRole, processesMax } from './cheapest-plan.ts';
-import type { Count, Counts } from './count.ts';
+import type { Count } from './component-load.ts';
+import type { Counts } from './count.ts';
 import { leavesOf, type PlanTable, periodOf, type RoleTable } from './plan-table.ts';
 
 /** Returns the cheapest numbers with which every node meets `period`, or null if there are none. */

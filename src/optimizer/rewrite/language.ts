@@ -11,10 +11,11 @@
  * ```
  * body       unit | scan | join | anti | filter | bind
  * clause     clause<id, kind, head>(body)
- * component  component<role, relayed>(clause...)      runs on one process, with one clock
+ * component  component<branch, role>(clause...)       runs on one process, with one clock
  * plan       alone(component)                         implements a component
  *            | <partitioning rule><policy>(component)
  *            | <decoupling rule><forwards>(plan stay, plan move)
+ * program    expansion<branch>(plan...)               joins the root of `services.ts`
  * ```
  *
  * Refinements construct plans, never components, and each plan e-node determines the component that
@@ -50,6 +51,8 @@ export interface ClausePayload {
 }
 
 export interface ComponentPayload {
+  /** The branch of the search, which decides the component's load and its conditions. */
+  readonly branch?: string;
   readonly role: string;
   /**
    * Channels that this component receives through a relay instead of directly from their senders.
@@ -89,7 +92,11 @@ export interface PartitionPayload {
   readonly spelling?: NodeId;
 }
 
+/** A name, the keys of a role's inputs and relations, or a list of names (`services.ts`). */
+export type ServicePayload = string | Keys | readonly string[];
+
 export type Payload =
+  | ServicePayload
   | ScanPayload
   | ClausePayload
   | ComponentPayload

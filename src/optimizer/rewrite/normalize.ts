@@ -1,8 +1,8 @@
 /**
- * Applies the whole-program passes to a fixed point, before the e-graph search.
+ * Applies the whole-program passes to a fixed point, before the e-graph gets the program.
  *
  * A component describes only its own clauses, so a rewrite that changes both ends of a channel
- * cannot be expressed in the e-graph. Passes are applied greedily instead: each round takes
+ * gives a branch of its own. Each round takes
  * the first proposal whose conditions hold, and then starts over on the rewritten program.
  */
 
@@ -123,7 +123,6 @@ async function checked(
   if (outcome.kind === 'declined') return outcome;
   const disturbed = disturbedSequentialRole(match);
   if (disturbed !== undefined) return regroupsInputs(disturbed.name);
-  if (rule.taken !== 'if-needed') return outcome;
   const { before, after, facts } = match;
   const witness = { subject: null, roles: {}, argument: rule.witness(match) };
   const certificate = await facts.certify?.(before, after, witness, solver, signal);

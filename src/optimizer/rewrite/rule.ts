@@ -4,7 +4,7 @@
  * - An *equation* merges equal terms in the e-graph: clause bodies, or spellings of a whole role.
  * - A *refinement* adds an implementation to the plans of a component. The implementation is never
  *   merged with the component (docs/explanations/scaling.md#equations-and-refinements).
- * - A *pass* rewrites the whole program before the search starts.
+ * - A *pass* rewrites the whole program. Each set of passes is a branch of the search.
  */
 
 import type { ClassId } from '../../egraph/ids.ts';
@@ -23,16 +23,16 @@ export type DraftClause =
   | { readonly kind: 'known'; readonly id: ClassId; readonly clause: Clause }
   | { readonly kind: 'new'; readonly term: Term<Payload>; readonly clause: Clause };
 
-/** The rate, in facts or messages per command, below which a clause is not worth a process. */
-export const RATE_MIN = 0.05;
-
 /** A component that refinements are applied to, with the services that the engine offers them. */
 export interface Site {
   /** The whole program after the passes, before any cut. */
   readonly base: Program;
   readonly view: ComponentView;
   readonly clauses: readonly (DraftClause & { readonly kind: 'known' })[];
-  /** Messages or facts per command for a clause on the busiest member; 0 if it never fired. */
+  /**
+   * Messages or facts per command for a clause on the busiest member. A clause that never fired has 0,
+   * and no cost that a cut could move.
+   */
   readonly rate: (clauseId: string) => number;
   /** The places where the clause's body can be cut, according to the e-graph (`tail.ts`). */
   readonly tails: (clause: DraftClause & { readonly kind: 'known' }) => readonly Tail[];
@@ -158,6 +158,8 @@ export interface RefinementRule {
    * rule may rewrite a sequential role (docs/explanations/arguments.md#sequential-roles).
    */
   readonly keepsBatches?: true;
+  /** True if its cut only hides the moved component from clients, so that `--route-clients` saves it. */
+  readonly hidesFromClients?: true;
   /** Proposes candidates. It must be pure and yield finitely many, in a deterministic order. */
   readonly choose: (site: Site) => Iterable<Proposal>;
   readonly where: readonly Condition[];
@@ -223,19 +225,14 @@ export interface PassCondition<Change> {
 
 /**
  * A whole-program pass, as its author defines it. A pass can change both ends of a channel at once.
- * `Change` is the pass's own description of one rewrite.
+ * `Change` is the pass's own description of one rewrite. The certificate checker is its side condition,
+ * and `where` only spares the checker some matches.
  */
 export interface PassDefinition<Change> {
   readonly name: string;
   readonly cites: readonly number[];
-  /**
-   * When a plan keeps the pass:
-   *
-   * - `if-cheaper`: it may prevent a cut, so the program is also searched without it.
-   * - `if-needed`: it only prepares a cut, so a plan must be better with it. The certificate
-   *   checker is its side condition, and `where` only spares the checker some matches.
-   */
-  readonly taken: 'if-cheaper' | 'if-needed';
+  /** Its word in the name of a plan, as in `replicas+partitions`. */
+  readonly label: string;
   /** True if the result depends on `facts.replicas`. The search then runs for several numbers. */
   readonly replicates?: true;
   readonly theorem: string;

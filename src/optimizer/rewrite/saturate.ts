@@ -45,13 +45,16 @@ import type {
   Site,
   Tail,
 } from './rule.ts';
-import { SearchSpace } from './space.ts';
+import { SearchSpace, type SharedEGraph } from './space.ts';
 import { addSpellings, type Certifies, type RespellingStep } from './spellings.ts';
 import { functionalTails } from './tail.ts';
 
 /** Limits on the search. They count work and not time, so results are reproducible. */
 export interface SearchLimits {
+  /** Designs of the replicated roles. Each is profiled, which takes seconds. */
+  readonly designsMax: number;
   readonly iterationsMax: number;
+  /** E-nodes that one branch of the search adds. */
   readonly nodesMax: number;
   readonly matchesMax: number;
   /** Components that are offered to the refinements. */
@@ -67,6 +70,7 @@ export interface SearchLimits {
 }
 
 export const searchLimits: SearchLimits = {
+  designsMax: 16,
   iterationsMax: 40,
   nodesMax: 100_000,
   matchesMax: 1_000_000,
@@ -78,6 +82,8 @@ export const searchLimits: SearchLimits = {
 };
 
 export interface SaturateOptions {
+  /** By default the search has an e-graph of its own. */
+  readonly within?: SharedEGraph;
   readonly rules: readonly Rule[];
   readonly solver: Solver;
   readonly limits: SearchLimits;
@@ -146,6 +152,15 @@ export async function saturate(program: Program, options: SaturateOptions): Prom
     ...(facts === undefined ? {} : { facts }),
     ...(signal === undefined ? {} : { signal }),
   });
+  return saturateNormalized(normalized, options);
+}
+
+/** Like `saturate`, after the passes. */
+export async function saturateNormalized(
+  normalized: Normalized,
+  options: SaturateOptions,
+): Promise<Saturated> {
+  const { solver, signal } = options;
   const refines = options.rules.some((rule) => rule.kind === 'refinement');
   const dependencies = refines
     ? await checkDeclaredDependencies(normalized.program, solver, signal)
@@ -173,6 +188,7 @@ class Search {
   /** Tails by clause, cached for one iteration. Components share most of their clauses. */
   readonly #tails = new Map<ClassId, readonly Tail[]>();
   readonly #programSize: number;
+  readonly #nodesMax: number;
   readonly #rate: SaturateOptions['rate'];
   #iterations = 0;
   #work = 0;
@@ -181,7 +197,8 @@ class Search {
   constructor(start: Start, options: SaturateOptions) {
     const { normalized } = start;
     this.#start = start;
-    this.#space = new SearchSpace(normalized.program, options.routeClients);
+    this.#space = new SearchSpace(normalized.program, options.routeClients, options.within);
+    this.#nodesMax = this.#space.egraph.nodeCount + options.limits.nodesMax;
     this.#programSize = normalized.program.roles.flatMap((role) => role.clauses).length;
     this.#rate = rateAfter(normalized, options);
     for (const { rule } of normalized.steps) this.#count(rule.name, 1);
@@ -239,7 +256,7 @@ class Search {
       if (this.#isAborted()) return 'interrupted';
       if (this.#iterations >= limits.iterationsMax) return 'iterations';
       // A program that exceeds the limit by itself is left uncut.
-      if (this.#space.egraph.nodeCount > limits.nodesMax) return 'nodes';
+      if (this.#space.egraph.nodeCount > this.#nodesMax) return 'nodes';
       const stop = await this.#equate();
       if (stop !== 'saturated') return stop;
       this.#iterations += 1;
@@ -262,7 +279,7 @@ class Search {
       this.#equations.flatMap((rule) => rule.rewrites),
       {
         iterationsMax: limits.iterationsMax,
-        nodesMax: limits.nodesMax,
+        nodesMax: this.#nodesMax,
         matchesMax: limits.matchesMax,
         isInterrupted: () => signal?.aborted === true,
       },
@@ -278,7 +295,7 @@ class Search {
 
   async *#propose(): AsyncGenerator<Candidate<RefinementRule, Match>, void> {
     this.#tails.clear();
-    for (const node of this.#space.egraph.nodesWith('component')) {
+    for (const node of this.#space.components()) {
       if (this.#expanded.has(node)) continue;
       if (this.#expanded.size >= this.#options.limits.componentsMax) {
         this.#countCutOff('components');

@@ -1,19 +1,20 @@
 /**
- * The e-graph of a program's services, whose terms say how each one is expanded (ADR 46).
- * The operators of each sort are:
+ * The top of the e-graph: a program's services, whose terms say how each one is expanded (ADR 46).
+ * These operators describe the program as written, and the service rules add their own:
  *
  * ```
  * program  program(service...)
- * service  replicated(log, role) | bucketed<keys>(log, role) | partitioned<keys>(log, role)
- * log      log<name> | batched<name> | marked<reads>(log) | disk       `disk` stands for no log
- * role     role<name> | keyed<keys>(role)       the role, with keys by which it can be partitioned
- *          | reading<reads>(role)               the role, with requests that change no state
+ * service  replicated(log, role)
+ * log      log<name> | disk          `disk` stands for no log
+ * role     role<name>
  * ```
  *
- * A term of the root is a design. Its expansion is a flat program, which `saturate.ts` searches.
+ * A rule's requirement joins the e-class of each role that meets it, where its pattern can match it.
  */
 
 import { at, defined, invariant } from '../../base/assert.ts';
+import { canonicalJson } from '../../base/digest.ts';
+import { sortedBy } from '../../base/order.ts';
 import type { RejectedRewrite } from '../../base/search-record.ts';
 import { EGraph } from '../../egraph/egraph.ts';
 import type { ClassId, NodeId } from '../../egraph/ids.ts';
@@ -21,195 +22,180 @@ import type { Pattern } from '../../egraph/match/pattern.ts';
 import { parseRule } from '../../egraph/match/pattern-text.ts';
 import type { Rule as EGraphRule } from '../../egraph/rule.ts';
 import { saturate as saturateEGraph } from '../../egraph/saturate.ts';
-import { asSequential, servicesOf } from '../../language/ir/design.ts';
-import { type Keys, printKeys } from '../../language/ir/partition-key.ts';
-import type { Program, Role } from '../../language/ir/program.ts';
-import { roleNamed } from '../../language/ir/schema.ts';
-import { readsOf } from '../../language/replication/reads.ts';
+import { asSequential, type ServiceDesign, servicesOf } from '../../language/ir/design.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { type Payload, payloadKey, type ServicePayload } from './language.ts';
 import type { RefinementRule } from './rule.ts';
-import { type SaturateOptions, saturate } from './saturate.ts';
+import { type Saturated, type SaturateOptions, saturate } from './saturate.ts';
 
-/** A name, the keys of a role's inputs and relations, or the names of its reads. */
-export type ServicePayload = string | Keys | readonly string[];
+/** What the engine offers to a requirement. */
+export interface ServiceSite {
+  readonly written: Program;
+  /** The name under which rejections are recorded. */
+  readonly rule: string;
+  /** Applies a refinement to the program without logs and sessions, where clients may address partitions. */
+  readonly refineSequential: (rule: RefinementRule) => Promise<Saturated>;
+}
+
+/** The roles that meet a requirement, each in one or more ways, and the reasons against others. */
+export interface Findings {
+  readonly met: readonly { role: string; payload: ServicePayload; text: string }[];
+  readonly declined: readonly RejectedRewrite[];
+}
+
+/** A side condition of service rules. Their patterns match it as `(operator[?payload] ?role)`. */
+export interface Requirement {
+  readonly operator: string;
+  readonly find: (site: ServiceSite) => Findings | Promise<Findings>;
+}
 
 export interface ServiceRuleDefinition {
   readonly name: string;
+  /** Its word in the name of a plan, as in `batched+groups`. */
+  readonly label: string;
   /** Entries of rules/citations.md. */
   readonly cites: readonly number[];
-  /** `left => right`, in the syntax of `egraph/match/pattern-text.ts`. */
+  /** `left => right`, in the syntax of `egraph/match/pattern-text.ts`. It adds one new operator. */
   readonly pattern: string;
+  readonly requires?: Requirement;
+  /** Returns the fields of the design that select its templates, from the payload of that operator. */
+  readonly applies: (payload: ServicePayload) => Partial<ServiceDesign>;
+  /** Says what the rule does. It starts with a verb. */
+  readonly summary: (written: Program, role: string, design: ServiceDesign) => string;
   /** Why the right side implements the left. It documents the rule. */
   readonly theorem: string;
-  /** Finds the keys that the pattern needs, as partitionings of the role without its log. */
-  readonly keys?: Pick<RefinementRule, 'choose' | 'where' | 'witness'>;
-  /** True if the pattern needs the role's reads. */
-  readonly needsReads?: true;
 }
 
 export interface ServiceRule extends ServiceRuleDefinition {
   readonly kind: 'service';
-  readonly rewrite: EGraphRule<ServicePayload>;
+  readonly rewrite: EGraphRule<Payload>;
+  readonly operator: string;
 }
 
 export function serviceRule(rule: ServiceRuleDefinition): ServiceRule {
-  const parsed = parseRule<ServicePayload>(rule.name, rule.pattern);
+  const parsed = parseRule<Payload>(rule.name, rule.pattern);
   invariant(parsed.kind === 'ok', `the pattern of ${rule.name} is well-formed`);
-  return { kind: 'service', ...rule, rewrite: parsed.value };
+  const { left, right } = parsed.value;
+  const used = 'op' in right ? operatorsIn(right) : [];
+  const added = used.find((op) => !operatorsIn(left).includes(op));
+  const operator = defined(added, 'a service rule adds an operator');
+  return { kind: 'service', ...rule, rewrite: parsed.value, operator };
+}
+
+function operatorsIn(pattern: Pattern<Payload>): readonly string[] {
+  return 'op' in pattern ? [pattern.op, ...pattern.children.flatMap(operatorsIn)] : [];
 }
 
 /** One term of a service's e-class. */
 export interface ServiceTerm {
   readonly role: string;
-  readonly isBatched: boolean;
-  readonly keys: Keys | null;
-  readonly hasGroups: boolean;
-  readonly reads: readonly string[] | null;
-  /** The e-nodes of the service and of its log. */
+  readonly design: ServiceDesign;
+  /** The rules that have built it, innermost first. */
+  readonly rules: readonly ServiceRule[];
   readonly nodes: readonly NodeId[];
 }
 
 export interface ServiceSpace {
-  /** The program as it was written. */
-  readonly written: Program;
-  readonly egraph: EGraph<ServicePayload>;
+  readonly egraph: EGraph<Payload>;
+  /** The e-class of all implementations of the program. */
   readonly root: ClassId;
   /** The terms of each service. The first is the direct expansion. */
   readonly services: readonly (readonly ServiceTerm[])[];
-  /** The rule that has added the e-nodes with an operator, by operator. */
-  readonly ruleOf: ReadonlyMap<string, ServiceRule>;
+  /** What the e-nodes of rules and requirements stand for. */
+  readonly texts: ReadonlyMap<NodeId, string>;
   /** The number of e-nodes that each rule has added. */
   readonly applied: Readonly<Record<string, number>>;
   readonly declined: readonly RejectedRewrite[];
 }
 
-/** Saturates the e-graph of a program as it was written, before any expansion. */
+/** Starts the e-graph of a search with the program as it was written, and applies the rules. */
 export async function saturateServices(
   written: Program,
   rules: readonly ServiceRule[],
   options: Pick<SaturateOptions, 'solver' | 'limits' | 'signal'>,
 ): Promise<ServiceSpace> {
-  const egraph = new EGraph<ServicePayload>();
+  const egraph = new EGraph<Payload>({ payloadKey });
   const roles = servicesOf(written);
-  const { keysOf, declined } = await findKeys(written, roles.length > 0 ? rules : [], options);
-  const services = roles.map((declared) => {
-    const { name, log } = declared;
-    const reader = rules.find(({ needsReads }) => needsReads && log !== undefined);
-    const role = egraph.add('role', [], name);
-    const { reads, refused } = findReads(written, declared, reader);
-    if (reads.length > 0) egraph.union(role, egraph.add('reading', [role], reads));
-    declined.push(...refused);
-    for (const keys of keysOf(name)) egraph.union(role, egraph.add('keyed', [role], keys));
+  const services = roles.map(({ name, log }) => {
     const order = log === undefined ? egraph.add('disk', []) : egraph.add('log', [], log);
-    return egraph.add('replicated', [order, role]);
+    return egraph.add('replicated', [order, egraph.add('role', [], name)]);
   });
   const root = egraph.add('program', services);
+  const texts = new Map<NodeId, string>();
+  const declined: RejectedRewrite[] = [];
+  const refineSequential = (rule: RefinementRule): Promise<Saturated> =>
+    saturate(asSequential(written), {
+      ...options,
+      rules: [rule],
+      routeClients: true,
+      rate: () => 1,
+    });
+  // Of the rules with the same requirement, the last one gets its rejections.
+  const requirements = new Map(
+    rules.flatMap(({ requires, name }) => (requires ? [[requires, name]] : [])),
+  );
+  for (const [{ operator, find }, rule] of roles.length > 0 ? requirements : []) {
+    const findings = await find({ written, rule, refineSequential });
+    declined.push(...findings.declined);
+    for (const { role, payload, text } of findings.met) {
+      const subject = egraph.add('role', [], role);
+      const node = egraph.add(operator, [subject], payload);
+      egraph.union(subject, node);
+      texts.set(node, text);
+    }
+  }
   egraph.rebuild();
   saturateEGraph(
     egraph,
     rules.map(({ rewrite }) => rewrite),
   );
-  const applied = rules.map(
-    (rule) => [rule.name, egraph.nodesWith(operatorOf(rule)).length] as const,
-  );
-  return {
-    applied: Object.fromEntries(applied.filter(([, count]) => count > 0)),
-    written,
-    egraph,
-    root,
-    services: services.map((id, index) => termsOf(egraph, id, at(roles, index).name)),
-    ruleOf: new Map(rules.map((rule) => [operatorOf(rule), rule])),
-    declined,
-  };
-}
-
-/** Returns the operator that a rule introduces. */
-function operatorOf({ rewrite: { left, right } }: ServiceRule): string {
-  const operatorsIn = (pattern: Pattern<ServicePayload>): readonly string[] =>
-    'op' in pattern ? [pattern.op, ...pattern.children.flatMap(operatorsIn)] : [];
-  const used = 'op' in right ? operatorsIn(right) : [];
-  const added = used.find((op) => !operatorsIn(left).includes(op));
-  return defined(added, 'a service rule adds an operator');
-}
-
-function termsOf(egraph: EGraph<ServicePayload>, id: ClassId, role: string): ServiceTerm[] {
-  const oldestFirst = (of: ClassId) => egraph.nodesOf(of).toSorted((a, b) => a - b);
-  return oldestFirst(id).flatMap((service) => {
-    const { op: outer, payload, children } = egraph.node(service);
-    const hasGroups = outer === 'partitioned';
-    const keys = typeof payload === 'object' && !isNames(payload) ? payload : null;
-    return oldestFirst(at(children, 0)).map((log): ServiceTerm => {
-      const { op, payload: names, children: inner } = egraph.node(log);
-      const batched = inner.flatMap((each) => oldestFirst(each).slice(-1));
-      const reads = isNames(names) ? names : null;
-      return {
-        role,
-        isBatched: op === 'batched' || op === 'marked',
-        keys,
-        hasGroups,
-        reads,
-        nodes: [service, log, ...batched],
-      };
-    });
-  });
-}
-
-/** Prints the keys of a replicated role with the names of their columns: `put(k), get(k)`. */
-export function keysText(written: Program, role: string, keys: Keys): string {
-  const declared = [...written.channels, ...(roleNamed(written, role)?.relations ?? [])];
-  const columnsOf = (name: string): readonly string[] =>
-    declared.find((each) => each.name === name)?.columns.map((column) => column.name) ?? [];
-  return printKeys(keys, columnsOf);
-}
-
-/** Says what an e-node of a service stands for, as `operator: details`. */
-export function serviceText({ egraph, written }: ServiceSpace, id: NodeId): string {
-  const { op, payload, children } = egraph.node(id);
-  if (payload === undefined) return op === 'replicated' ? `${op}: one group for all commands` : op;
-  if (typeof payload === 'string') return `${op}: ${payload}`;
-  if (isNames(payload)) return `${op}: the reads ${payload.join(', ')}`;
-  // The last child is the role, and the oldest e-node of its class has its name.
-  const oldest = Math.min(...egraph.nodesOf(at(children, children.length - 1))) as NodeId;
-  return `${op}: by ${keysText(written, String(egraph.node(oldest).payload), payload)}`;
-}
-
-function isNames(payload: ServicePayload | undefined): payload is readonly string[] {
-  return Array.isArray(payload);
-}
-
-/** Returns the reads that one replica may execute, and the reasons against the other reads. */
-function findReads(written: Program, role: Role, rule: ServiceRule | undefined) {
-  const reads: string[] = [];
-  const refused: RejectedRewrite[] = [];
-  if (rule === undefined) return { reads, refused };
-  for (const { channel, obstacle: reason } of readsOf(written, role)) {
-    const where = { rule: rule.name, at: role.name, condition: 'no state' };
-    if (reason === null) reads.push(channel);
-    else refused.push({ ...where, reason, verdict: 'not-applicable', counterexample: [] });
+  const terms = services.map((id, index) => termsOf(egraph, id, at(roles, index).name, rules));
+  for (const { role, design, nodes } of terms.flat()) {
+    for (const node of nodes) {
+      const rule = rules.find(({ operator }) => operator === egraph.node(node).op);
+      if (rule && !texts.has(node)) texts.set(node, rule.summary(written, role, design));
+    }
   }
-  return { reads, refused };
+  const counts = rules.map(
+    ({ name, operator }) => [name, egraph.nodesWith(operator).length] as const,
+  );
+  const applied = Object.fromEntries(counts.filter(([, count]) => count > 0));
+  return { egraph, root, services: terms, texts, applied, declined };
 }
 
-/** Searches the program without logs and sessions, in which clients may address partitions. */
-async function findKeys(
-  written: Program,
+/** Returns one term for each design. Of equal ones, it is the one that names all its rules. */
+function termsOf(
+  egraph: EGraph<Payload>,
+  service: ClassId,
+  role: string,
   rules: readonly ServiceRule[],
-  options: Pick<SaturateOptions, 'solver' | 'limits' | 'signal'>,
-) {
-  const examples = { fires: [], rejects: [] };
-  // Of the rules that need the same keys, the last one names the search.
-  const distinct = [...new Map(rules.map((rule) => [rule.keys, rule])).values()];
-  const finders = distinct.flatMap(({ name, cites, theorem, keys }): RefinementRule[] =>
-    keys
-      ? [{ kind: 'refinement', name, cites, theorem, examples, keepsBatches: true, ...keys }]
-      : [],
-  );
-  if (finders.length === 0) return { keysOf: () => [], declined: [] };
-  const search = { ...options, rules: finders, routeClients: true, rate: () => 1 };
-  const { applications, declined } = await saturate(asSequential(written), search);
-  const isService = (name: string) => servicesOf(written).some((role) => role.name === name);
-  const keysOf = (role: string): readonly Keys[] =>
-    [...applications.values()].flatMap(({ match: { site, proposal } }) =>
-      site.component.role === role && proposal.kind === 'partition' ? [proposal.policy] : [],
-    );
-  return { keysOf, declined: declined.filter(({ at: role }) => isService(role)) };
+): readonly ServiceTerm[] {
+  // A requirement is a child of its own e-class.
+  const isRequirement = (op: string) => rules.some(({ requires }) => requires?.operator === op);
+  const enumerate = (id: ClassId): NodeId[][] =>
+    sortedBy(egraph.nodesOf(id), (node) => node).flatMap((node) => {
+      const { op, children } = egraph.node(node);
+      if (isRequirement(op)) return [];
+      const below = children.reduce(
+        (terms: NodeId[][], child) =>
+          terms.flatMap((a) => enumerate(child).map((b) => [...a, ...b])),
+        [[]],
+      );
+      return below.map((nodes) => [...nodes, node]);
+    });
+  const byDesign = new Map<string, ServiceTerm>();
+  for (const nodes of enumerate(service)) {
+    let design: ServiceDesign = { isBatched: false, keys: null, hasGroups: false };
+    const used: ServiceRule[] = [];
+    for (const { op, payload } of nodes.map((node) => egraph.node(node))) {
+      const rule = rules.find(({ operator }) => operator === op);
+      if (rule === undefined) continue;
+      design = { ...design, ...rule.applies(payload as ServicePayload) };
+      used.push(rule);
+    }
+    const key = canonicalJson(design);
+    const isFuller = used.length > (byDesign.get(key)?.rules.length ?? -1);
+    if (isFuller) byDesign.set(key, { role, design, rules: used, nodes });
+  }
+  return [...byDesign.values()];
 }

@@ -1,10 +1,10 @@
 /**
- * The search space: one e-graph with the clauses, components and plans of all roles, and the
+ * The search space: the clauses, components and plans of all roles of a flat program, and the
  * declarations that rewrites introduced. `saturate.ts` fills it and extraction reads it.
  */
 
 import { defined, invariant } from '../../base/assert.ts';
-import { compareNumbers, sorted } from '../../base/order.ts';
+import { sortedBy } from '../../base/order.ts';
 import { unusedName } from '../../base/unused-name.ts';
 import { EGraph } from '../../egraph/egraph.ts';
 import type { ClassId, NodeId } from '../../egraph/ids.ts';
@@ -72,9 +72,16 @@ export type PlanNode =
       readonly move: ClassId;
     };
 
+/** An e-graph that has other spaces too, and the name that sets the components of this one apart. */
+export interface SharedEGraph {
+  readonly egraph: EGraph<Payload>;
+  readonly branch: string;
+}
+
 export class SearchSpace {
   readonly base: Program;
-  readonly egraph: EGraph<Payload> = new EGraph<Payload>({ payloadKey });
+  readonly egraph: EGraph<Payload>;
+  readonly #branch: Pick<ComponentPayload, 'branch'>;
   readonly #channels = new Map<string, Channel>();
   readonly #relations = new Map<string, Relation>();
   readonly #parameters: string[] = [];
@@ -83,11 +90,15 @@ export class SearchSpace {
   readonly #built: ConstructionInfo[] = [];
   /** One object per clause, so that analyses can be memoized by identity. */
   readonly #clauses = new Map<NodeId, Clause>();
+  /** The order in which this space has met the clauses. Their age depends on the other spaces. */
+  readonly #ranks = new Map<NodeId, number>();
   readonly #taken: Set<string>;
   readonly #staticNames: ReadonlySet<string>;
   readonly #routeClients: boolean;
 
-  constructor(base: Program, routeClients = false) {
+  constructor(base: Program, routeClients = false, within?: SharedEGraph) {
+    this.egraph = within?.egraph ?? new EGraph<Payload>({ payloadKey });
+    this.#branch = within === undefined ? {} : { branch: within.branch };
     this.#routeClients = routeClients;
     this.base = base;
     this.#staticNames = staticNames(base);
@@ -117,13 +128,21 @@ export class SearchSpace {
     return this.addComponent({ role, relayed: [], observed }, clauses);
   }
 
-  /** Adds a component. Its clauses are a set, so they are deduplicated and sorted by age. */
+  /** Adds a component. Its clauses are a set, so they are deduplicated and sorted. */
   addComponent(payload: ComponentPayload, clauses: readonly ClassId[]): NodeId {
-    const classes = sorted(
-      new Set(clauses.map((id) => this.egraph.find(id))),
-      (a, b) => compareNumbers(this.oldest(a), this.oldest(b)) || compareNumbers(a, b),
-    );
-    return this.egraph.add('component', classes, payload);
+    const distinct = new Set(clauses.map((id) => this.egraph.find(id)));
+    for (const node of Array.from(distinct, (id) => this.oldest(id))) {
+      if (!this.#ranks.has(node)) this.#ranks.set(node, this.#ranks.size);
+    }
+    const classes = sortedBy(distinct, (id) => this.#ranks.get(this.oldest(id)) ?? 0);
+    return this.egraph.add('component', classes, { ...payload, ...this.#branch });
+  }
+
+  components(): readonly NodeId[] {
+    const branchOf = (node: NodeId) => (this.egraph.node(node).payload as ComponentPayload).branch;
+    return this.egraph
+      .nodesWith('component')
+      .filter((node) => branchOf(node) === this.#branch.branch);
   }
 
   /** Returns the e-class of a component's plans, which always contains `alone(component)`. */

@@ -98,7 +98,7 @@ function movableOperator(
   const [input, joined] = children;
   if (input === undefined) return null;
   if (op === 'filter' || op === 'bind') {
-    return { operator: { kind: op, ...payload } as Operator, input };
+    return { operator: { kind: op, ...(payload as object) } as Operator, input };
   }
   if (op !== 'join' || joined === undefined) return null;
   const scan = space.termOf(joined);

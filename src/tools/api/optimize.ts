@@ -2,7 +2,8 @@
 
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { ok, type Result } from '../../base/result.ts';
-import { type Optimized, type OptimizeRequest, optimize } from '../../optimizer/optimize.ts';
+import { type Optimized, optimize } from '../../optimizer/optimize.ts';
+import type { OptimizeRequest } from '../../optimizer/search/request.ts';
 import { directoryFor } from './directory.ts';
 import { withMoveTemplates } from './templates.ts';
 

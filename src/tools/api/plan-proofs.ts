@@ -6,7 +6,7 @@
 import { at } from '../../base/assert.ts';
 import { BUCKETS_RULE } from '../../language/ir/design.ts';
 import type { LogStatus, PlanDocument } from '../../language/plan/document.ts';
-import { findRefutation, type Verifier } from '../../optimizer/refute.ts';
+import { findRefutation, type Verifier } from '../../optimizer/search/refute.ts';
 import { findEdit, linksOf, unrecordedAssumptions } from '../../proof/certify/chain.ts';
 import type { StepCertificate } from '../../proof/certify/proof.ts';
 import { logStatuses, trustedParts } from '../../proof/certify/trusted.ts';

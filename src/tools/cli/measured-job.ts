@@ -10,7 +10,7 @@ import { err, ok, type Result } from '../../base/result.ts';
 import type { Program } from '../../language/ir/program.ts';
 import type { MeasuredPlan, PlanDocument } from '../../language/plan/document.ts';
 import { isChanged, isWithinLimit, originalFits } from '../../language/plan/wording.ts';
-import { savesMachines } from '../../optimizer/optimize.ts';
+import { savesMachines } from '../../optimizer/search/request.ts';
 import { historyText } from '../../service/measure/bench-document.ts';
 import {
   type CapacityRun,
@@ -146,7 +146,7 @@ async function candidatesOf(
 
 /** Gives a plan the request and the front of the user's search, instead of those that found it. */
 function asAnswerTo({ cost, frontier }: PlanDocument, plan: PlanDocument): PlanDocument {
-  const { runnerUp: _, ...document } = plan;
+  const { alternatives: _, ...document } = plan;
   const { routeClients: _routes, ...request } = cost;
   return { ...document, cost: { ...document.cost, ...request }, frontier };
 }

@@ -5,7 +5,7 @@
 
 import type { VerificationResult } from '../../engine/verify/verify.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
-import type { ENodeNotes } from '../../optimizer/extract/print-egraph.ts';
+import type { ENodeNotes } from '../../optimizer/search/print-egraph.ts';
 import type { BenchDocument } from '../../service/measure/bench-document.ts';
 import type { SimulationDocument } from '../api/simulate.ts';
 

@@ -56,7 +56,7 @@ test('every invalid field is reported with its path', () => {
     'PL0104 p.json: `seed` is "x", expected a value of type number',
     'PL0103 p.json lacks `plan.roles[0].of`',
     'PL0104 p.json: `trace[0].status` is "refuted", expected one of certified, uncertified',
-    'PL0104 p.json: `search.stop` is "tired", expected one of saturated, skipped, iterations, nodes, matches, time, interrupted',
+    'PL0104 p.json: `search.stop` is "tired", expected one of saturated, iterations, nodes, matches, time, interrupted',
   ]);
 });
 

@@ -103,7 +103,9 @@ for (const { name, machines, plan, never } of published) {
     `${name}: the search space of the published rules contains the published plan`,
     soakUnless(name === 'voting'),
     async () => {
-      const { saturated } = await optimizeText(
+      const {
+        chosen: { saturated },
+      } = await optimizeText(
         { name, machines, keepsLog: true },
         shippedText(name),
         () => {},

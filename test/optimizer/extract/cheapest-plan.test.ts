@@ -8,7 +8,6 @@ import {
   cheapestForest,
   forestOf,
   type PlanTree,
-  secondCheapestForest,
 } from '../../../src/optimizer/extract/cheapest-plan.ts';
 import type { RoleTable } from '../../../src/optimizer/extract/plan-table.ts';
 import { allTrees, rankOf } from './support/all-trees.ts';
@@ -87,11 +86,6 @@ test('a component gets the fewest processes that suffice, and at least two if it
   expect(machines(4.5)).toBe(3);
   expect(machines(4)).toBe(4);
   expect(machines(3.9)).toBe(undefined);
-});
-
-test('the runner-up is the next cheapest plan', () => {
-  expect(secondCheapestForest(tableOf([relayed]), 10 * microsecond)?.machines).toBe(3);
-  expect(secondCheapestForest(tableOf([relayed]), 4 * microsecond)).toBe(null);
 });
 
 test('ties are broken by name, regardless of the order of the e-nodes', () => {

@@ -74,14 +74,12 @@ test(
 );
 
 test('without a cap, no machines are added for a gain within the tolerance', soak, async () => {
-  const { plan: small, runnerUp } = await planFor('voting', {});
+  const { plan: small } = await planFor('voting', {});
   const { plan, frontier } = await planFor('voting', { machinesMax: 12 });
   const gain = plan.predicted.throughput / small.predicted.throughput - 1;
   expect(plan.machines).toBeGreaterThan(small.machines);
   expect(gain).toBeGreaterThan(0);
   expect(gain).toBeLessThan(publishedModel.tolerance);
-  expect(runnerUp?.machines).toBe(plan.machines);
-  expect(runnerUp?.lost).toMatch(/^3 machines more for 1\.\d% more throughput, /);
   // No smaller plan is within the tolerance.
   const smaller = frontier.filter(({ machines }) => machines < small.machines);
   for (const { throughput } of smaller) {

@@ -49,9 +49,9 @@ test('a component with too many clauses is left uncut and reported', async () =>
 });
 
 test('proposals stop at the limit on whole-program work', soak, async () => {
-  const { document, saturated } = await optimized({ programWorkMax: 2 * clauses });
+  const { document, chosen } = await optimized({ programWorkMax: 2 * clauses });
   expect(document.search.cutOff['clauses looked at']).toBeGreaterThan(0);
-  expect(saturated.applications.size).toBeLessThanOrEqual(2);
+  expect(chosen.saturated.applications.size).toBeLessThanOrEqual(2);
 });
 
 test('a run that exceeds its work limit issues fewer commands and has the same per-command profile', () => {

@@ -192,7 +192,7 @@ test('a step that is honestly recorded as uncertified gives status 3', soak, asy
 const wrongPass = passRule({
   name: 'normalize/wrong',
   cites: [],
-  taken: 'if-cheaper',
+  label: 'wrong',
   theorem: 'none',
   choose: (program) => {
     const [before, after] = [printProgram(program), wrongAnswer(printProgram(program))];
@@ -204,13 +204,12 @@ const wrongPass = passRule({
   examples: { fires: [], rejects: [] },
 });
 
-test('a refuted pass is reported as a bug, and the next best plan is emitted', soak, async () => {
+test('the checker keeps a wrong pass out of the search', soak, async () => {
   const found = await planOf({ rules: [wrongPass, ...rules] });
   expect(found.ir).toBe(plan.ir);
   expect(found.certificate).toEqual(plan.certificate);
-  expect(refutedRewriteTexts(found)).toEqual([
-    expect.stringMatching(/^the checker refuted normalize\/wrong on server.*bug in compart/),
-  ]);
+  const refused = { rule: 'normalize/wrong', condition: 'certificate' };
+  expect(found.declined).toContainEqual(expect.objectContaining(refused));
 });
 
 /** The default rules, in which the rules of the default plan give this argument. */

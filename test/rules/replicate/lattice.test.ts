@@ -10,6 +10,7 @@ import { storesOf } from '../../../src/language/ir/stale.ts';
 import { applyReplacements } from '../../../src/language/plan/changes.ts';
 import type { CostModel } from '../../../src/optimizer/extract/cost-model.ts';
 import { readCostModel } from '../../../src/optimizer/extract/cost-model-file.ts';
+import { NO_FACTS } from '../../../src/optimizer/rewrite/program-facts.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { checkPlan, commandSet, load } from '../../engine/verify/support.ts';
 import { certify, differenceOf, ruleNamed, stepsOf } from '../../proof/certify/support/steps.ts';
@@ -63,7 +64,9 @@ test.each([
   ['keys 1', '8 replicas', 'ordinal(c) % 8'],
 ])('with %s, the replicas are: %s', soak, async (keys, replicas, key) => {
   const text = textOf('protocols/calm/kvs-lww.ir').replace('keys 1000', keys);
-  const document = await planOf(text, { routeClients: true, machinesMax: 8, model: fixedModel() });
+  // The eighth machine gains less than the usual tolerance.
+  const model = { ...fixedModel(), tolerance: 0.05 };
+  const document = await planOf(text, { routeClients: true, machinesMax: 8, model });
   expect(document.replication).toEqual([expect.stringContaining(replicas)]);
   expect(at(document.plan.roles, 0).partitionKey[0]).toBe(key);
   expect(document.certificate.verdict).toBe('certified');
@@ -148,9 +151,9 @@ test('a merge that is not commutative is not certified', async () => {
 
 /** Certifies the step that the rule would make if it overlooked the obstacle of a store. */
 async function forcedProblems(text: string): Promise<readonly string[]> {
-  // The search has an `if-needed` pass certified before it takes it.
-  const weaker = { ...ruleNamed(rule.name, 'merge-of-writes'), taken: 'if-cheaper' } as const;
-  const [step] = await stepsOf(weaker, load(text), solver);
+  // The search has a pass certified before it takes it.
+  const facts = { ...NO_FACTS, certify: async () => ({ problems: [] }) };
+  const [step] = await stepsOf(ruleNamed(rule.name, 'merge-of-writes'), load(text), solver, facts);
   return (await certify(defined(step, 'the weaker rule applies'), solver)).problems;
 }
 
@@ -177,7 +180,8 @@ test('a target gets no more replicas than it needs', soak, async () => {
   const { plan } = await planOf(text, { ...options, target });
   expect(plan.machines).toBe(6);
   expect(plan.predicted.throughput).toBeGreaterThanOrEqual(target);
-  const fewer = await planOf(text, { ...options, machinesMax: 5 });
+  const exact = { ...options.model, tolerance: 0 };
+  const fewer = await planOf(text, { ...options, model: exact, machinesMax: 5 });
   expect(fewer.plan.machines).toBe(5);
   expect(fewer.plan.predicted.throughput).toBeLessThan(target);
 });

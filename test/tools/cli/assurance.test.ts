@@ -80,7 +80,6 @@ test('with quorums that need not intersect, every claim has a condition', soak, 
   expect(oneLine(out)).toContain('tolerates 1 failure if its log is correct');
   expect(oneLine(out)).toContain('any 1 machine, if the log paxos keeps its contract');
   const plan = JSON.parse(read('plan.json'));
-  expect(plan.search.stop).toBe('skipped');
   writeFileSync(
     'plan.json',
     JSON.stringify({ ...plan, logs: [{ name: 'paxos', proof: 'shipped' }] }),

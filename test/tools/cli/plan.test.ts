@@ -20,7 +20,7 @@ test('the plan is printed beside the original, and its figures are called predic
   expect(optimized.out).toMatch(
     /^voting\.ir: \d\.\d\dx predicted throughput on \d+ machines \(was 4\)\n/,
   );
-  expect(optimized.out).toMatch(/plan [0-9a-f]{6} is the best/);
+  expect(optimized.out).toMatch(/plan [0-9a-f]{6} is optimal/);
   expect(optimized.out).toMatch(/^ {2}~ leader\b/m);
   expect(optimized.out).toMatch(/^ {2}\+ \w+ +\d+ .*split from leader by /m);
   expect(optimized.out).toMatch(/^ {2}throughput .*\+\d+%.*bottleneck: /m);
@@ -264,14 +264,10 @@ test('emit rejects a plan that lacks a clause', async () => {
   expect(err).toContain('no component of `leader` sends `reply`');
 });
 
-test('--verbose shows the runner-up and why it lost', () => {
-  const { runnerUp } = document;
-  expect(runnerUp?.machines).toBeLessThanOrEqual(26);
-  expect(runnerUp?.roles.length).toBeGreaterThan(1);
-  const line = /^ {2}Runner-up +\S+ [kM]\/s on \d+: .*?\)$/ms.exec(optimized.out)?.[0] ?? '';
-  expect(line.replace(/\s+/g, ' ')).toContain(
-    `on ${runnerUp?.machines}: ${runnerUp?.lost} (leader `,
-  );
+test('--verbose shows the alternatives and why they lost', () => {
+  expect(document.shape).toBe('cuts+partitions');
+  expect(document.alternatives?.map(({ name }) => name)).toEqual(['cuts', 'direct']);
+  expect(optimized.out).toMatch(/^ {2}cuts +\S+ k\/s +\d+ +\w+ +-\d+%; splits leader$/m);
 });
 
 test('a plan whose program text was changed is rejected', async () => {

@@ -51,6 +51,7 @@ const summary = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
   Rewrites     1 applied, 0 rejected
   Proof        1 of 1 rewrite certified for runs of any length; Z3 proved 1 obligation
   Survives     the same crashes as the protocol as written; no Byzantine fault
+  Search       optimal in the searched space
   Pareto front 1.00 k/s on 6, 2.50 k/s on 10 (plan)
 `;
 
@@ -86,7 +87,7 @@ const details = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
   Proof        1 of 1 rewrite certified for runs of any length; Z3 proved 1 obligation
   Survives     the same crashes as the protocol as written; no Byzantine fault
   Search       saturated: 2 iterations, 10 e-nodes, 5 e-classes
-               plan 9ba464 is the best in the searched space
+               plan 9ba464 is optimal in the searched space
   Pareto front 1.00 k/s on 6, 2.50 k/s on 10 (plan)
   Repeat       optimize sample.ir
 `;

@@ -204,8 +204,9 @@ describe('in Chromium', integration, () => {
   test('the designs of a replicated role are described in words', async () => {
     await open('raft.html');
     await show('E-graph');
-    await button(/^✓ partitioned by cell\(k\), put\(k\)/).waitFor();
-    await button('✓ batched raft').waitFor();
+    await button(/^✓ partitioned gives each partition .* by cell\(k\), put\(k\)/).waitFor();
+    await button(/^✓ batched orders the commands/).waitFor();
+    await button(/^direct too slow up to .* limited by store/).waitFor();
     expect(await region('E-graph').innerText()).not.toMatch(/[{"]/);
     await show('Trace');
     await see(/^This step orders the commands of store in batches/);

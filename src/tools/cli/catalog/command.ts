@@ -63,6 +63,7 @@ export const planning: FlagGroup = {
     'zone-delay',
     'route-clients',
     'no-partition',
+    'alternative',
     'fixed',
     { name: 'model', detail: '(default: node, and in `bench` that of the engine)' },
     'functions',

@@ -32,6 +32,7 @@ export const flags = {
   'no-partition': { help: 'keep each sequential role in one group' },
   model: { value: '<name>', help: 'the cost model: node, dfir, published or a JSON file' },
   rules: { value: '<list>', help: 'the rewrite rules: all (default), published or their names' },
+  alternative: { value: '<name>', help: 'take the best plan of a shape that `trace` lists' },
   'certified-only': { help: 'use only rewrites that are proved, which is the default' },
   'allow-uncertified': { help: 'also use rewrites that are not proved, and may be wrong' },
   measure: { help: 'benchmark the best few plans for some minutes, and take the fastest' },
@@ -52,7 +53,7 @@ export const flags = {
 
   // Explaining
   step: { value: '<n>', help: 'show one rewrite, with its effect and its proof' },
-  full: { help: 'add the diff and all obligations of a step' },
+  full: { help: 'add the diff and all obligations of a step, and all alternatives' },
   declined: { help: 'list the rejected rewrites, with reasons' },
   why: { value: '<subject>', help: 'explain the origin' },
   'why-not': { value: '<subject>', help: 'explain the absence' },

@@ -99,6 +99,7 @@ export const mainCommands: readonly CommandSpec[] = [
           'machines',
           'route-clients',
           'no-partition',
+          'alternative',
           'model',
           'measure',
           'engine',

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import type { Result } from '../../../base/result.ts';
 import type { ExternalFunctions } from '../../../engine/exec/functions.ts';
 import { writePlan } from '../../../language/plan/codec.ts';
-import { printEGraph } from '../../../optimizer/extract/print-egraph.ts';
+import { printEGraph } from '../../../optimizer/search/print-egraph.ts';
 import { explorerDocument, sampleRun } from '../../explorer/assemble.ts';
 import { pageText } from '../../explorer/html.ts';
 import type { Context } from '../context.ts';

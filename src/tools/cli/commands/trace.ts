@@ -80,7 +80,7 @@ function traceText(view: LoadedPlan, flags: TraceFlags, { terminal }: Context): 
   if (flags.whyNot !== undefined) return whyNotReport(document, parseWhyNot(flags.whyNot), out);
   if (!flags.declined) {
     const steps = full ? document.trace.map((_, index) => stepText(index)) : [];
-    return [traceReport(document, out), ...steps].join('\n');
+    return [traceReport(document, out, full), ...steps].join('\n');
   }
   const lines = rejectedLines(document, document.declined, out);
   return textOf(lines.length === 0 ? ['no rewrite was rejected'] : lines);
@@ -151,5 +151,10 @@ function traceDocument(document: PlanDocument, flags: TraceFlags): object {
   }
   return flags.declined
     ? { schema, declined: document.declined }
-    : { schema, trace: all, declined: document.declined };
+    : {
+        schema,
+        trace: all,
+        alternatives: document.alternatives ?? [],
+        declined: document.declined,
+      };
 }

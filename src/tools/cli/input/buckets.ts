@@ -2,9 +2,9 @@
 
 import { partitionBuckets } from '../../../../rules/partition/buckets/rule.ts';
 import type { Checked, Designed } from '../../../language/syntax/load.ts';
-import { expandWithBuckets } from '../../../optimizer/buckets.ts';
 import { searchLimits } from '../../../optimizer/rewrite/saturate.ts';
 import { saturateServices } from '../../../optimizer/rewrite/services.ts';
+import { expandWithBuckets } from '../../../optimizer/search/buckets.ts';
 import { withSolver } from '../../api/with-solver.ts';
 
 /** Resolves with the optimizer's first design, which only adds the buckets. */
@@ -12,7 +12,9 @@ export function searchBuckets(checked: Checked): Promise<Designed> {
   return withSolver(async (solver) => {
     const options = { solver, limits: searchLimits };
     const { services } = await saturateServices(checked.written, [partitionBuckets], options);
-    const candidates = services.flat().flatMap(({ keys }) => (keys === null ? [] : [keys]));
+    const candidates = services
+      .flat()
+      .flatMap(({ design: { keys } }) => (keys === null ? [] : [keys]));
     return expandWithBuckets(checked, candidates, solver);
   });
 }

@@ -13,10 +13,10 @@ import type { Objective, Zones } from '../../../language/plan/document.ts';
 import { zonesMax } from '../../../language/plan/machines.ts';
 import type { CostModel } from '../../../optimizer/extract/cost-model.ts';
 import { readCostModel } from '../../../optimizer/extract/cost-model-file.ts';
-import type { OptimizeRequest } from '../../../optimizer/optimize.ts';
 import { type Rule, replicates } from '../../../optimizer/rewrite/rule.ts';
 import { searchLimits } from '../../../optimizer/rewrite/saturate.ts';
 import type { ServiceRule } from '../../../optimizer/rewrite/services.ts';
+import type { OptimizeRequest } from '../../../optimizer/search/request.ts';
 import { type Failure, inputError } from '../failure.ts';
 import { locate, readText } from '../input/files.ts';
 import { commandMessages } from '../messages.ts';
@@ -45,6 +45,7 @@ export interface JobFlags {
   readonly consistency?: string | undefined;
   readonly set: readonly string[];
   readonly rules?: string;
+  readonly alternative?: string | undefined;
   readonly model?: string | undefined;
   readonly functions?: string | undefined;
   readonly seed: string;
@@ -110,6 +111,7 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
     target,
     ...(latencyMs !== null && { latencyMs }),
     ...(zones !== null && { zones }),
+    ...(flags.alternative !== undefined && { alternative: flags.alternative }),
     limitMs,
     allowUncertified: flags.allowUncertified ?? false,
     routeClients: flags.routeClients ?? false,

@@ -22,6 +22,7 @@ export function planningWords(flags: PlanFlags | null): readonly { flag: string;
     ...withValue('zone-delay', flags.zoneDelay),
     ...withValue('cost', flags.cost, 'objective'),
     ...withValue('rules', flags.rules, 'rewrites'),
+    ...withValue('alternative', flags.alternative, 'shape'),
     ...withValue('limit-ms', flags.limitMs, 'search'),
     ...(flags.certifiedOnly ? [{ flag: '--certified-only', what: 'rewrites' }] : []),
     ...(flags.allowUncertified ? [{ flag: '--allow-uncertified', what: 'rewrites' }] : []),

@@ -8,7 +8,6 @@ import { groupBy } from '../../../base/collections.ts';
 import { counted, grouped } from '../../../base/counted.ts';
 import { sha256 } from '../../../base/digest.ts';
 import { dollars, milliseconds, percent, rate, ratio } from '../../../base/figures.ts';
-import { nameList } from '../../../base/quoted.ts';
 import { noLog } from '../../../language/ir/design.ts';
 import { type RoleChange, roleChanges } from '../../../language/plan/changes.ts';
 import { commandKey } from '../../../language/plan/describe.ts';
@@ -33,6 +32,7 @@ import {
 } from '../../../language/plan/wording.ts';
 import { fitTable, labelled, table, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
+import { alternativeLines, searchSummary } from './alternatives.ts';
 import { blockedLines } from './blocked.ts';
 import { certificateLines, refutedRewriteTexts, unsafeLines } from './certificate.ts';
 import {
@@ -90,6 +90,7 @@ export function optimizeReport(
     limit(body, bodyMax, 4),
     verbose && isChanged(document) ? planDiff(document, stream) : [],
     predictions.map((line) => `  ${line}`),
+    verbose ? alternativeLines(document, columns) : [],
   ];
   const closing = [
     ...limit(unsafeLines(document, stream), 4),
@@ -346,29 +347,15 @@ function clientTexts({ cost, plan }: PlanDocument): readonly string[] {
 }
 
 function searchLines(document: PlanDocument, verbose: boolean, columns: number): readonly string[] {
-  const { stop, iterations, enodes, eclasses, optimal, cutOff } = document.search;
-  const skipped = 'skipped: batches and groups were compared, but no role of this plan was split';
-  if (!verbose) return field('Search', stop === 'skipped' ? [skipped] : [], columns);
+  const summary = searchSummary(document);
+  if (!verbose) return field('Search', [summary], columns);
+  const { stop, iterations, enodes, eclasses, cutOff } = document.search;
   const size = `${counted(iterations, 'iteration')}, ${grouped(enodes)} e-nodes, ${grouped(eclasses)} e-classes`;
   const bounds = Object.entries(cutOff).map(([bound, times]) => `${times} x ${bound}`);
   const outcome = stop === 'saturated' ? stop : `stopped (${stop})`;
-  const among = optimal ? 'in the searched space' : 'that was found';
-  const search = [
-    stop === 'skipped' ? skipped : `${outcome}: ${size}`,
-    `plan ${planName(document)} is the best ${among}`,
-  ];
+  const search = [`${outcome}: ${size}`, `plan ${planName(document)} is ${summary}`];
   if (bounds.length > 0) search.push(`cut off by bounds: ${bounds.join(', ')}`);
-  return [
-    ...field('Search', search, columns),
-    ...field('Runner-up', runnerUpTexts(document), columns),
-  ];
-}
-
-function runnerUpTexts({ runnerUp }: PlanDocument): readonly string[] {
-  if (runnerUp === undefined) return [];
-  const { machines, predicted, roles, lost } = runnerUp;
-  const sizes = roles.map((role) => `${role.name} ${sizeOf(role)}`);
-  return [`${rate(predicted.throughput)} on ${machines}: ${lost} (${nameList(sizes, 12)})`];
+  return field('Search', search, columns);
 }
 
 /** Shows the machine limit if it is the default, and the Pareto front on either side of it. */

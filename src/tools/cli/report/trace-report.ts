@@ -11,40 +11,61 @@ import { sharingText } from '../../../language/plan/wording.ts';
 import { usesSourceNames } from '../../../optimizer/advice/cause.ts';
 import { fitTable, indented, labelled, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
+import { alternativeLines } from './alternatives.ts';
 import { certificateLines, unsafeLines } from './certificate.ts';
-import { field, textOf } from './common.ts';
+import { field, screenLines, textOf } from './common.ts';
 import { originText, stepsOf } from './plan-diff.ts';
 
 /** With more steps than this, their summaries would not fit on one screen. */
 const summarizedStepsMax = 12;
 
 /** Formats an overview of the steps for one screen. `stepReport` has the details of each. */
-export function traceReport(document: PlanDocument, stream: Stream): string {
-  const { trace } = document;
+export function traceReport(document: PlanDocument, stream: Stream, isFull = false): string {
+  const { trace, alternatives = [] } = document;
   const { columns } = stream;
-  const sharing = sharingText(document);
-  if (trace.length === 0) {
-    return `${document.program.name}: ${sharing ?? 'the plan equals the original'}; no rewrite was applied\n  rejected: ${rejectedCount(document)}\n`;
-  }
+  const steps = trace.length === 0 ? unchangedLines(document) : stepLines(document, stream);
+  const next = [
+    ...(trace.length > 0 ? ['--step N shows what one step changes, costs and proves'] : []),
+    ...(alternatives.length > 0 ? [benchHint] : []),
+  ];
+  const closing = [...closingLines(document, stream), ...field('Next', next, columns)];
+  // The table has two lines above its rows, and up to three below them.
+  const room = screenLines - steps.length - closing.length - 6;
+  const others = alternativeLines(document, columns, isFull ? Infinity : Math.max(room, 1));
+  return [steps, others, closing]
+    .filter((lines) => lines.length > 0)
+    .map(textOf)
+    .join('\n');
+}
+
+const benchHint = 'optimize bench PROGRAM --alternative NAME measures an alternative';
+
+function unchangedLines(document: PlanDocument): readonly string[] {
+  const plan = sharingText(document) ?? 'the plan equals the original';
+  return [`${document.program.name}: ${plan}; no rewrite was applied`];
+}
+
+function stepLines(document: PlanDocument, { columns, style }: Stream): readonly string[] {
   const [before, after] = [document.original, document.plan].map(
     ({ predicted, machines }) => `${rate(predicted.throughput)} on ${counted(machines, 'machine')}`,
   );
-  const summary = `${document.program.name}: ${counted(trace.length, 'rewrite')}, from a predicted ${before} to ${after}.`;
-  return textOf([
-    ...wrap(summary, columns, 2),
-    '',
-    ...indented(stepTable(document, columns - 2, stream.style)),
-    '',
-    ...field(
-      'Placement',
-      sharing === null ? [] : [`after the last step, ${sharing}; that changes no clause`],
-      columns,
-    ),
+  const summary = `${document.program.name}: ${counted(document.trace.length, 'rewrite')}, from a predicted ${before} to ${after}.`;
+  return [...wrap(summary, columns, 2), '', ...indented(stepTable(document, columns - 2, style))];
+}
+
+function closingLines(document: PlanDocument, stream: Stream): readonly string[] {
+  const { columns } = stream;
+  const rejected = field('Rejected', [rejectedCount(document)], columns);
+  if (document.trace.length === 0) return rejected;
+  const sharing = sharingText(document);
+  const placement =
+    sharing === null ? [] : [`after the last step, ${sharing}; that changes no clause`];
+  return [
+    ...field('Placement', placement, columns),
     ...unsafeLines(document, stream),
     ...certificateLines(document, columns, { verbose: true }),
-    ...field('Rejected', [rejectedCount(document)], columns),
-    ...field('Next', ['--step N shows what one step changes, costs and proves'], columns),
-  ]);
+    ...rejected,
+  ];
 }
 
 /** Formats one row per step, with the first line of what it does below it. */
@@ -81,7 +102,7 @@ export function rejectedLines(
 ): readonly string[] {
   const aboutSource = declined.filter(
     ({ condition, reason }) =>
-      [CERTIFICATE_CONDITION, 'if-cheaper'].includes(condition) || usesSourceNames(reason, program),
+      condition === CERTIFICATE_CONDITION || usesSourceNames(reason, program),
   );
   const lines = aboutSource.flatMap(({ rule, at, condition, reason, verdict, counterexample }) => {
     const tag = verdictStyle(style, verdict)(verdict);
@@ -113,14 +134,14 @@ export function whyReport(document: PlanDocument, roleName: string, stream: Stre
   if (steps.length === 0) history = 'is unchanged';
   else if (document.original.roles.some(({ name }) => name === roleName)) history = 'was changed';
   const head = `${roleName} ${history}: ${size}`;
-  const stepLines = steps.flatMap((number) => {
+  const lines = steps.flatMap((number) => {
     const step = document.trace[number - 1];
     if (step === undefined) return [];
     const effect = `${throughput(step)}, ${machinesText(step)}, ${step.status}`;
     const text = `${step.rule} on ${step.at}: ${step.summary}; ${effect}`;
     return labelled(`  step ${number}`, text, stream.columns);
   });
-  return textOf([...wrap(head, stream.columns, 2), ...stepLines]);
+  return textOf([...wrap(head, stream.columns, 2), ...lines]);
 }
 
 function machinesText({ before, after }: TraceStep): string {

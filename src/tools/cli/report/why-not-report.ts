@@ -1,6 +1,6 @@
 /** The text report of `trace --why-not`: what keeps a rule, or any rewrite of a role, out of a plan. */
 
-import { rules, serviceRules } from '../../../../rules/index.ts';
+import { rules } from '../../../../rules/index.ts';
 import { counted } from '../../../base/counted.ts';
 import { rate } from '../../../base/figures.ts';
 import { isEarlyStop } from '../../../base/search-record.ts';
@@ -85,19 +85,29 @@ export function whyNotReport(document: PlanDocument, question: WhyNot, stream: S
 }
 
 /** Explains a rule that was neither used nor rejected. */
-function unmatchedText({ search }: PlanDocument, name: string, where: string): string {
+function unmatchedText(
+  { search, shape, alternatives = [] }: PlanDocument,
+  name: string,
+  where: string,
+): string {
   const rule = rules.find((each) => each.name === name);
   const subject = `${name} is not in the plan${where}`;
   if (rule?.kind === 'equation') {
     return `${subject}, because an equation is never a step. It only offers other rules more places to cut a clause (${rule.law}).`;
   }
-  if (search.stop === 'skipped' && rule !== undefined) {
-    return `${subject}, because the search inside the chosen design was skipped.`;
-  }
   if (isEarlyStop(search.stop) && search.stop !== 'matches') {
     return `${subject}, because the search stopped early (${search.stop}) before it found a match.`;
   }
-  if (search.rules[name] !== undefined && serviceRules.some((each) => each.name === name)) {
+  const design = shape === 'direct' ? '' : `${shape}+`;
+  const bound = alternatives.find(
+    (each) => !each.deployment && each.name.startsWith(`${design}cuts`),
+  );
+  if (rule !== undefined && search.iterations === 0) {
+    const remedy =
+      bound === undefined ? '' : ` \`--alternative ${bound.name}\` searches it anyway.`;
+    return `${subject}, because no split of the chosen design could be better, even at no cost.${remedy}`;
+  }
+  if (search.rules[name] !== undefined && rule?.kind !== 'refinement') {
     return `${subject}, because no better plan within the machine limit uses it.`;
   }
   if (name === 'relay') return `${subject}: no process there has a fixed address for clients.`;

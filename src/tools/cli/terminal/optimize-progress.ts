@@ -2,7 +2,7 @@
 
 import { counted, grouped } from '../../../base/counted.ts';
 import { seconds } from '../../../base/figures.ts';
-import type { OptimizeEvent, Phase } from '../../../optimizer/optimize.ts';
+import type { OptimizeEvent, Phase } from '../../../optimizer/search/request.ts';
 import { truncate } from './layout.ts';
 import type { Stream, Terminal } from './terminal.ts';
 

@@ -15,8 +15,8 @@ type ENode = ENodeDocument & { readonly id: string };
 /** An e-class shows this many e-nodes at first. */
 const rowsAtFirst = 6;
 
-/** The sorts of e-classes whose e-nodes have long descriptions. */
-const wideSorts = new Set<string | undefined>(['plan', 'service', 'role']);
+/** The sorts of e-classes whose e-nodes have long descriptions. Their chosen ones start open. */
+const wideSorts = new Set<string | undefined>(['program', 'plan', 'service', 'role']);
 
 export function EGraphView(props: { plan: PlanDocument; egraph: EGraphDocument | null }) {
   const { plan, egraph } = props;
@@ -24,31 +24,36 @@ export function EGraphView(props: { plan: PlanDocument; egraph: EGraphDocument |
   return <Notice text="A plan file has no e-graph. Explore the program, or its saved run." />;
 }
 
-/** Names the roots, and prefers the one at which the plan gains most: a design, or the bottleneck. */
-function rootsOf(plan: PlanDocument, egraph: EGraphDocument) {
-  const { nodes, root_eclasses: roots, class_data: types } = egraph;
+/** The view starts at the root, or at the plans of one role in the chosen branch. */
+function startsOf(plan: PlanDocument, { nodes, root_eclasses: roots }: EGraphDocument) {
+  const branches = Object.values(nodes).filter(({ op }) => op.startsWith('expansion'));
+  const children = branches.find(({ chosen }) => chosen)?.children ?? [];
+  const plans = children.flatMap((child) => nodes[child]?.eclass ?? []);
   // The first e-node of a plan class runs a component alone, and the component names its role.
-  const roleOf = (root: string): string => {
-    const component = nodes[`${root}.0`]?.children[0] ?? '';
-    return nodes[component]?.op.split(',')[0] ?? root;
+  const roleOf = (start: string): string => {
+    const component = nodes[`${start}.0`]?.children[0] ?? '';
+    return nodes[component]?.op.split(',')[0] ?? start;
   };
-  const busiest = roots.find((root) => roleOf(root) === plan.original.predicted.bottleneck);
-  const designs = roots.find((root) => types[root]?.type === 'program');
-  const titleOf = (root: string): string =>
-    root === designs ? 'the designs of the replicated roles' : `the plans of ${roleOf(root)}`;
-  const preferred = plan.design === undefined ? busiest : designs;
-  return { designs, titleOf, preferred: preferred ?? roots[0] ?? '' };
+  const [root = ''] = roots;
+  const titleOf = (start: string): string =>
+    start === root ? 'the whole program' : `the plans of ${roleOf(start)}`;
+  const busiest = plans.find((start) => roleOf(start) === plan.original.predicted.bottleneck);
+  return {
+    starts: [...roots, ...plans],
+    titleOf,
+    preferred: (branches.length === 1 && busiest) || root,
+  };
 }
 
 function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument }) {
-  const { nodes, root_eclasses: roots, class_data: types } = egraph;
+  const { nodes, class_data: types } = egraph;
   const classes = useMemo(() => {
     // The chosen e-node comes first, and then the others from the fewest machines to the most.
     const rank = ({ chosen, machines }: ENode): number => (chosen ? -1 : (machines ?? 1e9));
     const all = Object.entries(nodes).map(([id, node]) => ({ ...node, id }));
     return groupBy(sortedBy(all, rank), ({ eclass }) => eclass);
   }, [egraph]);
-  const { designs, preferred, titleOf } = rootsOf(plan, egraph);
+  const { starts, preferred, titleOf } = startsOf(plan, egraph);
   const [start, setStart] = useState(preferred);
   /** The e-nodes that the user has opened or closed, and the e-classes that show all their rows. */
   const [toggled, setToggled] = useState<ReadonlySet<string>>(new Set());
@@ -59,8 +64,8 @@ function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument 
     else next.add(id);
     setToggled(next);
   };
-  const isOpen = ({ id, chosen, machines }: ENode): boolean => {
-    const startsOpen = chosen === true && (machines !== undefined || start === designs);
+  const isOpen = ({ id, chosen, eclass }: ENode): boolean => {
+    const startsOpen = chosen === true && wideSorts.has(types[eclass]?.type);
     return toggled.has(id) ? !startsOpen : startsOpen;
   };
 
@@ -87,7 +92,7 @@ function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument 
         onClick={() => toggle(node.id)}
         onFocus={() => setInspected(node)}
       >
-        <Row node={node} isPlan={types[id]?.type === 'plan'} />
+        <Row node={node} isPlan={types[id]?.type === 'plan' || 'machines' in node} />
       </button>
     );
     const content = (
@@ -116,14 +121,14 @@ function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument 
         <label>
           Start from{' '}
           <select value={start} onChange={({ currentTarget }) => setStart(currentTarget.value)}>
-            {roots.map((root) => (
-              <option value={root}>{titleOf(root)}</option>
+            {starts.map((each) => (
+              <option value={each}>{titleOf(each)}</option>
             ))}
           </select>
         </label>
         <span class="faint">
           {grouped(reached.size)} of {counted(classes.size, 'e-class', 'e-classes')} shown. ✓ marks
-          the chosen e-nodes. {start !== designs && costText} Select an e-node to expand it.
+          the chosen e-nodes. {costText} Select an e-node to expand it.
         </span>
       </div>
       <Graph label="E-classes" nodes={boxes} edges={edges} direction="LR" />
@@ -133,12 +138,19 @@ function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument 
 }
 
 function Row({ node, isPlan }: { node: ENode; isPlan: boolean }) {
-  const { op, chosen, machines, microseconds: time } = node;
+  const { op, chosen, machines, microseconds: time, fastest, pruned } = node;
   let cost = machines === null ? 'too slow' : 'excluded';
   if (typeof machines === 'number') cost = counted(machines, 'machine');
-  const [name, ...rest] = op.split(': ');
+  const [name, ...rest] = op.replace(/^expansion: /, '').split(': ');
   const alone = op === 'alone' ? 'runs on one process per member' : '';
-  const details = [time === undefined ? '' : microseconds(time), alone, rest.join(': ')];
+  const limit = fastest && `up to ${rate(fastest.throughput)}, limited by ${fastest.bottleneck}`;
+  const details = [
+    time && microseconds(time),
+    alone,
+    rest.join(': '),
+    limit,
+    pruned && 'cuts pruned',
+  ];
   return (
     <>
       <span class="line">

@@ -156,7 +156,6 @@ function Verdict({ plan, shown }: { plan: PlanDocument; shown: ExplorerDocument 
             Measured: {bench.ratio.capacity.toFixed(2)}x, {bench.verdict}
           </a>
         )}
-        {search.stop === 'skipped' && '. The search for splits was skipped'}
         {isEarlyStop(search.stop) && `. The search stopped early (${search.stop})`}
       </p>
     </div>

@@ -4,6 +4,7 @@ import { defined } from '../../../../src/base/assert.ts';
 import { defaultVerifyOptions, verify } from '../../../../src/engine/verify/verify.ts';
 import { printProgram } from '../../../../src/language/ir/print/program.ts';
 import type { Program } from '../../../../src/language/ir/program.ts';
+import type { ProgramFacts } from '../../../../src/optimizer/rewrite/program-facts.ts';
 import type { Rule } from '../../../../src/optimizer/rewrite/rule.ts';
 import { saturate, searchLimits } from '../../../../src/optimizer/rewrite/saturate.ts';
 import type { StepCertificate } from '../../../../src/proof/certify/proof.ts';
@@ -31,9 +32,10 @@ export async function stepsOf(
   rule: Rule,
   program: Program,
   solver: Solver,
+  facts: ProgramFacts = runFacts,
 ): Promise<readonly SingleStep[]> {
   const limits = { ...searchLimits, componentsMax: program.roles.length };
-  const search = { rules: [...equations, rule], solver, limits, rate: () => 1, facts: runFacts };
+  const search = { rules: [...equations, rule], solver, limits, rate: () => 1, facts };
   return [...singleSteps(await saturate(program, search))];
 }
 

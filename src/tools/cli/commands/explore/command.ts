@@ -7,7 +7,7 @@ import { filesOf } from '../../../../base/linked-source.ts';
 import { err, ok, type Result } from '../../../../base/result.ts';
 import { readSerialized } from '../../../../egraph/serialize.ts';
 import type { PlanDocument } from '../../../../language/plan/document.ts';
-import { printEGraph } from '../../../../optimizer/extract/print-egraph.ts';
+import { printEGraph } from '../../../../optimizer/search/print-egraph.ts';
 import type { BenchDocument } from '../../../../service/measure/bench-document.ts';
 import { attempt } from '../../../api/import-files.ts';
 import { shippedFolders } from '../../../api/shipped-folder.ts';

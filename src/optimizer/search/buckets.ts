@@ -1,16 +1,16 @@
 /** Chooses the keys by which the facts of a replicated role are put into buckets. */
 
-import { directDesign } from '../language/ir/design.ts';
-import type { Keys } from '../language/ir/partition-key.ts';
-import { onlyRoleOf } from '../language/replication/movable.ts';
+import { directDesign } from '../../language/ir/design.ts';
+import type { Keys } from '../../language/ir/partition-key.ts';
+import { onlyRoleOf } from '../../language/replication/movable.ts';
 import {
   type Checked,
   type Designed,
   expandWithoutKeys,
   withDesign,
-} from '../language/syntax/load.ts';
-import { certifyKeys } from '../proof/certify/design.ts';
-import type { Solver } from '../proof/smt/solver.ts';
+} from '../../language/syntax/load.ts';
+import { certifyKeys } from '../../proof/certify/design.ts';
+import type { Solver } from '../../proof/smt/solver.ts';
 
 /** Expands the direct design with the first keys that Z3 certifies, or else without keys. */
 export async function expandWithBuckets(

@@ -4,11 +4,11 @@
  * a run does.
  */
 
-import type { Counterexample } from '../engine/verify/counterexample.ts';
-import { defaultScope, type Scope } from '../engine/verify/model/scope.ts';
-import { defaultVerifyOptions, type VerifyOptions } from '../engine/verify/verify.ts';
-import type { Program } from '../language/ir/program.ts';
-import type { Link } from '../proof/certify/chain.ts';
+import type { Counterexample } from '../../engine/verify/counterexample.ts';
+import { defaultScope, type Scope } from '../../engine/verify/model/scope.ts';
+import { defaultVerifyOptions, type VerifyOptions } from '../../engine/verify/verify.ts';
+import type { Program } from '../../language/ir/program.ts';
+import type { Link } from '../../proof/certify/chain.ts';
 
 type Bounds = VerifyOptions & { readonly scope: Scope };
 

@@ -1,10 +1,10 @@
 /** Finds the requests of a replicated role that a single replica may execute. */
 
-import { affectedBy, changesState } from '../ir/events.ts';
-import type { Channel, Program, Role } from '../ir/program.ts';
-import { inboundChannels, isExternal, onceChannels } from '../ir/schema.ts';
-import { repliesTo } from './once.ts';
-import { canFaultLate } from './undo.ts';
+import { affectedBy, changesState } from '../../../src/language/ir/events.ts';
+import type { Channel, Program, Role } from '../../../src/language/ir/program.ts';
+import { inboundChannels, isExternal, onceChannels } from '../../../src/language/ir/schema.ts';
+import { repliesTo } from '../../../src/language/replication/once.ts';
+import { canFaultLate } from '../../../src/language/replication/undo.ts';
 
 export interface Read {
   readonly channel: string;

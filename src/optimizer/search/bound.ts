@@ -1,0 +1,55 @@
+/**
+ * Bounds what cuts and partitions can gain inside a design, before any rule has been tried on it.
+ *
+ * The bound is the result of extraction if the work of every role divided evenly, at no cost. Each
+ * replica executes every command, so a rewrite can take only its sends and its declared functions.
+ */
+
+import { sum } from '../../base/collections.ts';
+import { hasJavaScript } from '../../language/ir/schema.ts';
+import { NO_WORK, timeOf, toleranceOf, type Work } from '../extract/cost-model.ts';
+import { type Extracted, maximizesThroughput } from '../extract/extract.ts';
+import { type Leaf, type PlanTable, withEvenPartitions } from '../extract/plan-table.ts';
+import { cheapestPlan, fastestWithin, sweep } from '../extract/throughput.ts';
+import type { Expansion } from './expansions.ts';
+
+/** Returns the table whose plans bound those of a design. They cannot be lowered. */
+export function idealTable({ sharedOn: _, ...uncut }: PlanTable, expansion: Expansion): PlanTable {
+  const { terms, counts = [], program } = expansion;
+  const divisibleShare = (leaf: Leaf): number => {
+    const { role } = leaf.view.component;
+    // The number of batchers is chosen anyway.
+    if (counts.some((count) => count.role === role)) return 0;
+    if (terms.every((term) => term.role !== role)) return 1;
+    // The call of a class reads and writes the state, so no rewrite can move it.
+    const functions = hasJavaScript(program) ? 0 : leaf.load.functionTime;
+    return (1e6 * (functions + timeOf(sendingWork(leaf), uncut.model.work))) / leaf.picoseconds;
+  };
+  return withEvenPartitions(uncut, divisibleShare);
+}
+
+function sendingWork({ view, load: { work, sent = {} } }: Leaf): Work {
+  const toOthers = view.component.clauses.filter(({ head }) => head.destination?.kind !== 'me');
+  const byte = sum(toOthers.map(({ id }) => sent[id]?.bytes ?? 0));
+  return { ...NO_WORK, send: work.send, toClient: work.toClient, held: work.held, byte };
+}
+
+/** Checks whether the bound leaves room for a plan that extraction would prefer to `best`. */
+export function mayWin(ideal: PlanTable, uncut: PlanTable, best: Extracted): boolean {
+  const { forest, request, reached, periodMax } = best;
+  const cap = best.isCapped ? best.machinesMax : Infinity;
+  const needsFewer = (period: number, machinesMax: number): boolean => {
+    const machinesOf = (table: PlanTable) => cheapestPlan([table], period)?.machines ?? Infinity;
+    const machines = machinesOf(ideal);
+    return machines <= machinesMax && machines < machinesOf(uncut);
+  };
+  if (!reached) return needsFewer(periodMax, cap);
+  const { period, machines } = forest;
+  if (needsFewer(period - 1, machines)) return true;
+  if (!maximizesThroughput(request)) return needsFewer(periodMax, machines - 1);
+  const margin = 1 + toleranceOf(request.model, request.machinesMax);
+  const shortest = (table: PlanTable) =>
+    fastestWithin(sweep([table], cap), cap)?.period ?? Infinity;
+  const isFaster = shortest(ideal) < Math.min(period / margin, shortest(uncut));
+  return isFaster || needsFewer(period * margin, machines - 1);
+}

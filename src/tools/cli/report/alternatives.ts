@@ -1,0 +1,61 @@
+/** Reports the plans of other shapes that the search has compared with the chosen one. */
+
+import { counted } from '../../../base/counted.ts';
+import { milliseconds, percent, rate } from '../../../base/figures.ts';
+import type { Alternative, PlanDocument } from '../../../language/plan/document.ts';
+import { maximizesThroughput } from '../../../language/plan/wording.ts';
+import { fitTable, indented, wrap } from '../terminal/layout.ts';
+
+/** Says in one sentence whether the plan is optimal, and what comes next. */
+export function searchSummary({ search, alternatives = [], cost }: PlanDocument): string {
+  const rank = search.optimal ? 'optimal in the searched space' : 'the best that was found';
+  if (cost.alternative !== undefined) return `restricted to ${cost.alternative}`;
+  const next = alternatives.find(({ deployment }) => deployment !== undefined);
+  if (next === undefined) return rank;
+  return `${rank}; next is ${next.name}, ${rate(next.throughput)} on ${next.machines}`;
+}
+
+/** Formats a row for each of the first `count` alternatives. */
+export function alternativeLines(
+  document: PlanDocument,
+  columns: number,
+  count: number = Infinity,
+): readonly string[] {
+  const { alternatives = [], shape = 'the plan', plan } = document;
+  const shown = alternatives.slice(0, count);
+  if (shown.length === 0) return [];
+  const { throughput, bottleneck } = plan.predicted;
+  const rows = shown.map((each) => [
+    each.name,
+    `${each.deployment ? '' : 'at most '}${rate(each.throughput)}`,
+    `${each.machines}`,
+    each.bottleneck,
+    whyLost(each, document),
+  ]);
+  const titles = ['alternative', 'predicted', 'machines', 'bottleneck', 'why it lost'];
+  const chosen = [shape, rate(throughput), `${plan.machines}`, bottleneck, '(the plan)'];
+  const { lines } = fitTable([titles, chosen, ...rows], columns - 2, { minColumns: 2 });
+  const notes = [
+    ...(shown.every(({ deployment }) => deployment) ? [] : [boundNote]),
+    ...(alternatives.length > count ? [`--full lists ${alternatives.length - count} more.`] : []),
+  ];
+  return indented([...lines, ...notes.flatMap((note) => wrap(note, columns - 2))]);
+}
+
+const boundNote =
+  '"At most" holds if all work but the execution at the replicas were split at no cost.';
+
+function whyLost(alternative: Alternative, { plan, cost }: PlanDocument): string {
+  const { deployment, throughput, machines } = alternative;
+  if (deployment === undefined) return 'pruned by this bound';
+  const { latencyMs = 0 } = deployment.predicted;
+  if (latencyMs > (cost.latencyMs ?? Infinity)) return 'over the latency limit';
+  const change = percent(plan.predicted.throughput, throughput);
+  const more = machines - plan.machines;
+  if (cost.objective === 'latency') return `${milliseconds(latencyMs)} of latency`;
+  if (more > 0 && !maximizesThroughput(cost)) return `${counted(more, 'machine')} more`;
+  if (throughput === plan.predicted.throughput) return 'no gain';
+  if (throughput > plan.predicted.throughput) return `${change} is too small a gain`;
+  const split = deployment.roles.find(({ name, origin }) => name !== origin);
+  return split === undefined ? change : `${change}; splits ${split.origin}`;
+}
