@@ -39,6 +39,16 @@ interface Experiment {
   readonly rows: readonly Row[];
 }
 
+/** One run of `optimize bench` in a cell of `matrix.ts`. */
+export interface MatrixRun extends Run {
+  readonly cell: string;
+  readonly commit: string;
+  readonly side: 'chosen' | 'rival';
+  readonly shape: string;
+  readonly machines: number;
+  readonly predicted: number;
+}
+
 class DataFile<Entry> {
   readonly #url: URL;
 
@@ -48,7 +58,7 @@ class DataFile<Entry> {
 
   read(): readonly Entry[] {
     const lines = readFileSync(this.#url, 'utf8').trimEnd().split('\n');
-    return lines.map((line) => JSON.parse(line));
+    return lines.filter((line) => line !== '').map((line) => JSON.parse(line));
   }
 
   /**
@@ -62,6 +72,7 @@ class DataFile<Entry> {
 }
 
 export const seriesFile: DataFile<Series> = new DataFile('series.jsonl');
+export const matrixFile: DataFile<MatrixRun> = new DataFile('matrix.jsonl');
 export const experimentsFile: DataFile<Experiment> = new DataFile('experiments.jsonl');
 
 /** Starts a run of an experiment. Returns a function that prints and saves one row. */
