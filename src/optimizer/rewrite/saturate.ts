@@ -105,9 +105,7 @@ export interface SaturateOptions {
 export interface Progress {
   readonly iteration: number;
   readonly enodes: number;
-  readonly eclasses: number;
   readonly components: number;
-  readonly obligations: number;
 }
 
 /** An accepted refinement that became a plan e-node. */
@@ -267,7 +265,7 @@ class Search {
       }
       for (const each of decided) this.#record(each);
       this.#space.egraph.rebuild();
-      this.#reportProgress(decided.length);
+      this.#reportProgress();
     }
   }
 
@@ -469,14 +467,12 @@ class Search {
     this.#cutOff.set(bound, (this.#cutOff.get(bound) ?? 0) + 1);
   }
 
-  #reportProgress(obligations: number): void {
+  #reportProgress(): void {
     const { egraph } = this.#space;
     this.#options.onProgress?.({
       iteration: this.#iterations,
       enodes: egraph.nodeCount,
-      eclasses: egraph.classCount,
       components: this.#expanded.size,
-      obligations,
     });
   }
 }

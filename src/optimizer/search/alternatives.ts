@@ -7,9 +7,8 @@ import type { TimeSliced } from '../../base/time-slice.ts';
 import type { Alternative } from '../../language/plan/document.ts';
 import { summaryOfForest } from '../extract/build-document.ts';
 import { leavesOfTree, type PlanForest } from '../extract/cheapest-plan.ts';
-import { type Extracted, maximizesThroughput, PICOSECONDS_PER_SECOND } from '../extract/extract.ts';
-import type { PlanTable } from '../extract/plan-table.ts';
-import { cheapestPlan, fastestWithin, sweep } from '../extract/throughput.ts';
+import { maximizesThroughput, PICOSECONDS_PER_SECOND } from '../extract/extract.ts';
+import { bestOf } from './bound.ts';
 import type { Expansion } from './expansions.ts';
 import type { Found } from './plan-search.ts';
 import { refinementKinds, restricted, shapeName, shapeOf, wordsOf } from './shapes.ts';
@@ -74,16 +73,6 @@ function subsumes(simpler: Alternative, larger: Alternative): boolean {
   const isAsGood =
     simpler.machines <= larger.machines && 1.02 * simpler.throughput >= larger.throughput;
   return simpler !== larger && isPart && isAsGood;
-}
-
-/** Returns the fastest plan within the limit, or else the smallest one that is fast enough. */
-function bestOf(tables: readonly PlanTable[], best: Extracted): PlanForest | null {
-  const { request, periodMax, isCapped, machinesMax } = best;
-  const needed = maximizesThroughput(request)
-    ? machinesMax
-    : cheapestPlan(tables, periodMax)?.machines;
-  if (needed === undefined || (isCapped && needed > machinesMax)) return null;
-  return fastestWithin(sweep(tables, needed), needed);
 }
 
 function figuresOf({ trees, period, machines }: PlanForest): Omit<Alternative, 'name'> {

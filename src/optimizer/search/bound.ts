@@ -7,6 +7,7 @@
 
 import { sum } from '../../base/collections.ts';
 import { hasJavaScript } from '../../language/ir/schema.ts';
+import type { PlanForest } from '../extract/cheapest-plan.ts';
 import { NO_WORK, timeOf, toleranceOf, type Work } from '../extract/cost-model.ts';
 import { type Extracted, maximizesThroughput } from '../extract/extract.ts';
 import { type Leaf, type PlanTable, withEvenPartitions } from '../extract/plan-table.ts';
@@ -32,6 +33,16 @@ function sendingWork({ view, load: { work, sent = {} } }: Leaf): Work {
   const toOthers = view.component.clauses.filter(({ head }) => head.destination?.kind !== 'me');
   const byte = sum(toOthers.map(({ id }) => sent[id]?.bytes ?? 0));
   return { ...NO_WORK, send: work.send, toClient: work.toClient, held: work.held, byte };
+}
+
+/** Returns the fastest plan within the limit, or else the smallest one that is fast enough. */
+export function bestOf(tables: readonly PlanTable[], best: Extracted): PlanForest | null {
+  const { request, periodMax, isCapped, machinesMax } = best;
+  const needed = maximizesThroughput(request)
+    ? machinesMax
+    : cheapestPlan(tables, periodMax)?.machines;
+  if (needed === undefined || (isCapped && needed > machinesMax)) return null;
+  return fastestWithin(sweep(tables, needed), needed);
 }
 
 /** Checks whether the bound leaves room for a plan that extraction would prefer to `best`. */

@@ -7,6 +7,7 @@
 
 import { at, defined } from '../../base/assert.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
+import { sortedBy } from '../../base/order.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { RejectedRewrite } from '../../base/search-record.ts';
 import { runTimeSliced } from '../../base/time-slice.ts';
@@ -18,11 +19,11 @@ import type { Solver } from '../../proof/smt/solver.ts';
 import type { PlanForest } from '../extract/cheapest-plan.ts';
 import { tablesWithRouteCosts } from '../extract/costly-routes.ts';
 import { Exclusions } from '../extract/exclusions.ts';
-import { type Extracted, PICOSECONDS_PER_SECOND } from '../extract/extract.ts';
+import { type Extracted, maximizesThroughput, PICOSECONDS_PER_SECOND } from '../extract/extract.ts';
 import { type Cluster, extractFitting } from '../extract/on-machines.ts';
 import { type PlanSpace, type PlanTable, spaceWithout } from '../extract/plan-table.ts';
 import { cheapestPlan } from '../extract/throughput.ts';
-import { idealTable, mayWin } from './bound.ts';
+import { bestOf, idealTable, mayWin } from './bound.ts';
 import {
   applyEachSetOfPasses,
   applyPasses,
@@ -147,10 +148,14 @@ export class PlanSearch {
     const isTooSlow = extracted.latencyBinds || (latencyMs !== undefined && !extracted.reached);
     const first = at(branches, 0);
     if (first.ideal && (objective === 'latency' || isTooSlow)) return first.expansion;
-    const open = branches.find(
-      ({ ideal, tables }) => ideal && mayWin(ideal, at(tables, 0), extracted),
-    );
-    return open?.expansion;
+    const open = branches.flatMap(({ expansion, ideal, tables }) => {
+      const bound = ideal && mayWin(ideal, at(tables, 0), extracted) && bestOf([ideal], extracted);
+      return bound ? [{ expansion, bound }] : [];
+    });
+    // The design with the best bound is the most likely to rule out the others.
+    const rank = ({ period, machines }: PlanForest) =>
+      maximizesThroughput(this.request) ? period : machines;
+    return sortedBy(open, ({ bound }) => rank(bound))[0]?.expansion;
   }
 
   async #addUncut(expansion: Expansion): Promise<Result<null, readonly Diagnostic[]>> {

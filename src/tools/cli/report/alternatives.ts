@@ -47,7 +47,11 @@ const boundNote =
 
 function whyLost(alternative: Alternative, { plan, cost }: PlanDocument): string {
   const { deployment, throughput, machines } = alternative;
-  if (deployment === undefined) return 'pruned by this bound';
+  if (deployment === undefined) {
+    return throughput > plan.predicted.throughput
+      ? 'pruned: too small a gain'
+      : 'pruned by this bound';
+  }
   const { latencyMs = 0 } = deployment.predicted;
   if (latencyMs > (cost.latencyMs ?? Infinity)) return 'over the latency limit';
   const change = percent(plan.predicted.throughput, throughput);

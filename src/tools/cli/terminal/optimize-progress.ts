@@ -25,7 +25,7 @@ export function progressView({ err, clock }: Terminal): ProgressView {
   let running: Running | null = null;
   let painted = 0;
   const lineNow = (mark: string, { phase, text, detail, since }: Running): string =>
-    lineOf(err, mark, phase, detail === '' ? text : detail, clock() - since);
+    lineOf(err, mark, phase, detail === '' ? text : `${text}: ${detail}`, clock() - since);
   const finish = (mark: string): void => {
     if (running === null) return;
     erase(err);
@@ -50,13 +50,11 @@ export function progressView({ err, clock }: Terminal): ProgressView {
         return;
       }
       if (running === null) return;
-      const { iteration, enodes, eclasses, components, obligations } = event.progress;
+      const { iteration, enodes, components } = event.progress;
       running.detail = [
         counted(iteration, 'iteration'),
         `${grouped(enodes)} e-nodes`,
-        `${grouped(eclasses)} e-classes`,
         counted(components, 'component'),
-        `${grouped(obligations)} new matches`,
       ].join(', ');
       if (clock() - painted >= REPAINT_MS) paint();
     },
