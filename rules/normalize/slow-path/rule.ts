@@ -99,7 +99,6 @@ const rejected = (changes: Parameters<typeof program>[0]): Examples['rejects'][n
 export const slowPath: PassRule = passRule({
   name: 'normalize/slow-path',
   cites: [],
-  label: 'slow-path',
   theorem:
     'a message that waits until the shared state covers it is only delayed, and it is handled in the tick in which it would have raised that state',
   choose: proposeSlowPaths,

@@ -231,8 +231,8 @@ export interface PassCondition<Change> {
 export interface PassDefinition<Change> {
   readonly name: string;
   readonly cites: readonly number[];
-  /** Its word in the name of a plan, as in `replicas+partitions`. */
-  readonly label: string;
+  /** Its word in the shape of a plan, as in `replicas+partitions`. Absent if users see no difference. */
+  readonly label?: string;
   /** True if the result depends on `facts.replicas`. The search then runs for several numbers. */
   readonly replicates?: true;
   readonly theorem: string;

@@ -11,7 +11,7 @@ import { maximizesThroughput, PICOSECONDS_PER_SECOND } from '../extract/extract.
 import { bestOf } from './bound.ts';
 import type { Expansion } from './expansions.ts';
 import type { Found } from './plan-search.ts';
-import { refinementKinds, restricted, shapeName, shapeOf, wordsOf } from './shapes.ts';
+import { refinementKinds, shapeName, shapeOf, tablesOfShape, wordsOf } from './shapes.ts';
 
 const kindSets = [[], ['cuts'], ['partitions'], refinementKinds];
 
@@ -20,7 +20,7 @@ interface Row {
   readonly alternative: Alternative;
 }
 
-/** Returns the alternatives, best first. An interruption shortens the list. */
+/** Returns the alternatives, best first. After an interruption there are none, because the bounds decide nothing. */
 export function* alternativesOf({
   extracted,
   chosen,
@@ -29,16 +29,13 @@ export function* alternativesOf({
   const found = new Map<string, Row>();
   for (const same of groupBy(branches, ({ labels }) => shapeName(labels)).values()) {
     const { labels, ideal, expansion: design } = at(same, 0);
-    // A pass only prepares a refinement.
-    const hasPasses = at(same, 0).saturated.normalized.steps.length > 0;
     for (const kinds of ideal === null ? kindSets : [[]]) {
       const isInterrupted = yield;
-      if (isInterrupted) break;
-      const tables = same.flatMap((each) => each.tables).map((table) => restricted(table, kinds));
+      if (isInterrupted) return [];
+      const tables = same.flatMap((each) => tablesOfShape(each, [...labels, ...kinds]));
       const forest = bestOf(tables, extracted);
       const name = forest && shapeOf(labels, forest);
       if (forest === null || name === null || found.has(name)) continue;
-      if (hasPasses && name === shapeName(labels)) continue;
       const deployment = summaryOfForest(forest);
       const { throughput, bottleneck } = deployment.predicted;
       const alternative = {

@@ -32,6 +32,7 @@ import type { ServiceSpace } from '../rewrite/services.ts';
 import { usedCuts } from '../rewrite/used-cuts.ts';
 import { type Expansion, labelsOf } from './expansions.ts';
 import { type OptimizeRequest, report } from './request.ts';
+import { shapeName } from './shapes.ts';
 
 export interface Branch {
   readonly node: NodeId;
@@ -112,12 +113,13 @@ export async function searchBranch(
   const { expansion, normalized, facts } = prepared;
   const { request, services } = context;
   const passes = passesOf(normalized);
-  const labels = [...labelsOf(expansion), ...passes.map(({ label }) => label)];
+  const labels = [...labelsOf(expansion), ...passes.flatMap(({ label }) => label ?? [])];
   // Clients select either a group or a partition.
   const routeClients =
     request.routeClients === true && expansion.program.roles.every(({ groups }) => !groups);
   const name = [
-    labels.join('+') || 'direct',
+    shapeName(labels),
+    ...passes.flatMap((rule) => (rule.label === undefined ? rule.name : [])),
     ...(passes.some(({ replicates }) => replicates) ? [counted(facts.replicas, 'replica')] : []),
     ...(routeClients ? ['clients route'] : []),
   ].join(', ');

@@ -30,6 +30,7 @@ import {
 } from '../rewrite/services.ts';
 import { expandWithBuckets } from './buckets.ts';
 import { allowsFixed, type OptimizeRequest, report } from './request.ts';
+import { shapeName } from './shapes.ts';
 
 /** The flat program of a design, with its profile. The original is the expansion without a design. */
 export interface Expansion extends Measured {
@@ -191,7 +192,7 @@ class Expander {
   ): Promise<Omit<Expansion, 'step'> | string> {
     const request = this.#request;
     const { program, design, families, services } = checked;
-    report(request, 'measure', `${program.name}, ${labelsOf({ terms }).join('+') || 'direct'}`);
+    report(request, 'measure', `${program.name}, ${shapeName(labelsOf({ terms }))}`);
     const saturates = hasTicks(this.#original.profile);
     const hasBursts = batchesInputs(request.model) && services.length > 0;
     const found = await measureWorkload(program, { ...request, saturates, hasBursts });

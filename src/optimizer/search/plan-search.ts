@@ -42,7 +42,7 @@ import {
 } from './expansions.ts';
 import { sampleReplicaCounts } from './replica-counts.ts';
 import { type OptimizeRequest, report, savesMachines } from './request.ts';
-import { isKnownWord, isShapeOf, noSuchShape, restricted, wordsOf } from './shapes.ts';
+import { isKnownWord, noSuchShape, tablesOfShape, wordsOf } from './shapes.ts';
 
 /** A branch with the costs of its plans. It has two tables if routes take time to compute. */
 export interface CostedBranch extends Branch {
@@ -283,7 +283,9 @@ export class PlanSearch {
       branches.push({ ...branch, usable, tables, ideal });
     }
     const { alternative, model } = request;
-    const tables = branches.flatMap((branch) => tablesOfShape(branch, alternative));
+    const tables = branches.flatMap((branch) =>
+      alternative === undefined ? branch.tables : tablesOfShape(branch, wordsOf(alternative)),
+    );
     if (tables.length === 0) return err([noSuchShape(request)]);
     // An alternative is shown at its best, however small the gain of its last machine.
     const exact =
@@ -306,11 +308,4 @@ export function branchOf({ table }: PlanForest, branches: readonly CostedBranch[
 function mayShareHosts({ written, program }: Checked, cluster: Cluster, request: OptimizeRequest) {
   if (isReplicated(written)) return request.sharesHosts ?? savesMachines(request);
   return placeOnMachines(describeRoles(program), cluster).length > (cluster.machines ?? Infinity);
-}
-
-/** Returns all tables of a branch if no shape is given. */
-function tablesOfShape({ labels, tables }: CostedBranch, shape?: string): readonly PlanTable[] {
-  if (shape === undefined) return tables;
-  const words = wordsOf(shape);
-  return isShapeOf(words, labels) ? tables.map((table) => restricted(table, words)) : [];
 }

@@ -29,7 +29,7 @@ export function isKnownWord(word: string, request: OptimizeRequest): boolean {
 function knownWords({ serviceRules = [], rules }: OptimizeRequest): readonly string[] {
   const labelled = [...serviceRules, ...rules.filter((rule) => rule.kind === 'program')];
   const chosen = labelled.filter(({ name }) => name !== BUCKETS_RULE);
-  return [...chosen.map(({ label }) => label), ...refinementKinds];
+  return [...chosen.flatMap(({ label }) => label ?? []), ...refinementKinds];
 }
 
 export function noSuchShape(request: OptimizeRequest): Diagnostic {
@@ -45,14 +45,23 @@ export function shapeOf(labels: readonly string[], { trees }: PlanForest): strin
   return shapeName([...labels, ...kinds]);
 }
 
-/** Checks whether a shape belongs to the branches with these labels. */
-export function isShapeOf(words: readonly string[], labels: readonly string[]): boolean {
-  const known = new Set([...labels, ...refinementKinds]);
-  return labels.every((each) => words.includes(each)) && words.every((each) => known.has(each));
+/** Returns the tables of a branch for the plans that have at most this shape, if it has the same labels. */
+export function tablesOfShape(
+  { labels, tables }: { readonly labels: readonly string[]; readonly tables: readonly PlanTable[] },
+  words: readonly string[],
+): readonly PlanTable[] {
+  const kinds = words.filter((word) => !labels.includes(word));
+  const isRefinement = (word: string) => refinementKinds.some((kind) => kind === word);
+  if (!labels.every((each) => words.includes(each)) || !kinds.every(isRefinement)) return [];
+  if (kinds.length > 0) {
+    // Only plans without refinements share hosts, and one of those would hide the shape.
+    return tables.map(({ sharedOn: _, ...apart }) => restricted(apart, kinds));
+  }
+  // Passes and client routes only prepare refinements.
+  return tables.filter(({ extras = 0 }) => extras === 0).map((table) => restricted(table, kinds));
 }
 
-/** Returns the table without the kinds of refinement that a shape does not name. */
-export function restricted(table: PlanTable, words: readonly string[]): PlanTable {
+function restricted(table: PlanTable, words: readonly string[]): PlanTable {
   const isAllowed = (node: Leaf | Cut): boolean =>
     node.kind === 'cut'
       ? words.includes('cuts')
@@ -62,8 +71,5 @@ export function restricted(table: PlanTable, words: readonly string[]): PlanTabl
     const classes = reachable.map(({ id, nodes }) => ({ id, nodes: nodes.filter(isAllowed) }));
     return { ...role, classes };
   });
-  // Only plans without refinements share hosts, and one of those would hide the shape.
-  const { sharedOn, ...apart } = table;
-  const isRefined = refinementKinds.some((kind) => words.includes(kind));
-  return { ...apart, roles, ...(sharedOn && !isRefined && { sharedOn }) };
+  return { ...table, roles };
 }

@@ -100,8 +100,9 @@ async function keepingOriginal(
 ): Promise<Result<JobResult, Failure>> {
   const { search, declined } = first.document;
   if (!isChanged(first.document)) return ok(first);
+  const { alternative: _, ...free } = job;
   const unchanged = await runJob(context, text, {
-    ...job,
+    ...free,
     rules: [],
     serviceRules: [partitionBuckets],
     sharesHosts: false,

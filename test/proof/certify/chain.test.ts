@@ -192,7 +192,6 @@ test('a step that is honestly recorded as uncertified gives status 3', soak, asy
 const wrongPass = passRule({
   name: 'normalize/wrong',
   cites: [],
-  label: 'wrong',
   theorem: 'none',
   choose: (program) => {
     const [before, after] = [printProgram(program), wrongAnswer(printProgram(program))];
