@@ -32,13 +32,6 @@ export const plansWithFlags: readonly string[] = [
   'kvs-lww-hot.ir --machines 8 --route-clients',
 ];
 
-const chosenForLargeValues = 'paxos.ir, 256 bytes, chosen plan';
-
-export const plansForLargeValues: readonly string[] = [
-  chosenForLargeValues,
-  'paxos.ir, 256 bytes, batched plan',
-];
-
 /** A series with the median and the range of its ratios. */
 export interface Gain extends Required<Omit<Series, 'groups'>> {
   /** The command without the folder of its program. */
@@ -89,23 +82,6 @@ export function gainsTable(): string {
   return table(['`optimize bench`', 'Processes', 'Predicted', 'Measured', 'Runs', 'Commit'], rows);
 }
 
-export function valuesTable(): string {
-  const rows = ['paxos.ir, 16 bytes', 'paxos.ir, 16 bytes, one log', ...plansForLargeValues].map(
-    (command) => {
-      const gain = latestGain(command);
-      const ratios = [gain.predicted, gain.median].map(times);
-      return [
-        gain.label,
-        gain.machines.join('→'),
-        ...ratios,
-        intervalOfFirstRun(gain),
-        gain.commit,
-      ];
-    },
-  );
-  return table(['Plan', 'Processes', 'Predicted', 'Measured', '95 % interval', 'Commit'], rows);
-}
-
 /** The headline of the README. */
 export function paxosSummary(): string {
   const gain = latestGain('paxos.ir');
@@ -114,13 +90,8 @@ export function paxosSummary(): string {
     runs.length === 1
       ? `one run, with a 95 % interval of ${intervalOfFirstRun(gain)}`
       : `the median of ${runs.length} runs, which range from ${times(min)} to ${times(max)}`;
-  const large = latestGain(chosenForLargeValues);
   return [
     `With 16-byte values, the optimized Paxos measured **${times(median)}** the original's capacity, on ${machines[1]}`,
     `processes instead of ${machines[0]}. That is ${basis}.`,
-    '',
-    '**That gain holds only for small values, near saturation and without HTTP.** With 256-byte values,',
-    `the optimizer promises ${times(large.predicted)} for a plan that measured **${times(large.median)}** (one run, 95 % interval`,
-    `${intervalOfFirstRun(large)}). Run \`bench\` on your own workload.`,
   ].join('\n');
 }

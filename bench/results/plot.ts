@@ -1,37 +1,61 @@
 /**
- * The plot at the top of `docs/results.md`: the measured gain of each plan against its prediction.
+ * The plots of measured against predicted gains: of each plan, and of each workload of the matrix.
  */
 
 import * as Plot from '@observablehq/plot';
 import { parseHTML } from 'linkedom';
 import { times } from '../markdown-table.ts';
-import {
-  defaultPlans,
-  type Gain,
-  latestGain,
-  plansForLargeValues,
-  plansWithFlags,
-} from './gains.ts';
-
-export const plotFile: URL = new URL('../../docs/images/gains.svg', import.meta.url);
+import { defaultPlans, type Gain, latestGain, plansWithFlags } from './gains.ts';
+import { matrixRows } from './matrix.ts';
 
 const measuredColor = '#1f5fa8';
 const predictedColor = '#b45309';
+const rivalColor = '#57606a';
+
+/** By their paths from the repository root. */
+export const plots: Readonly<Record<string, () => string>> = {
+  'docs/images/gains.svg': gainsPlot,
+  'docs/images/matrix.svg': matrixPlot,
+};
+
+type Row = Pick<Gain, 'label' | 'median' | 'min' | 'max' | 'predicted'> & {
+  readonly runs: readonly unknown[];
+};
+
+const y = 'label';
 
 const isPaxos = ({ command }: Gain): boolean => command.startsWith('paxos.ir');
 
-export function gainsPlot(): string {
-  const gains = [...defaultPlans, ...plansWithFlags, ...plansForLargeValues]
+function gainsPlot(): string {
+  const gains = [...defaultPlans, ...plansWithFlags]
     .map((command) => latestGain(command))
     .toSorted((a, b) => Number(isPaxos(b)) - Number(isPaxos(a)) || a.median - b.median);
-  const y = 'label';
-  const legend = (text: string, fill: string, dx: number) =>
-    Plot.text([text], { frameAnchor: 'top-left', fill, dx, dy: -26 });
+  return plotOf(gains, 310, []);
+}
+
+function matrixPlot(): string {
+  const rows = matrixRows().flatMap(({ title: label, chosen, rival }) => {
+    if (chosen === null) return [];
+    const { ratios: runs } = chosen;
+    const range = { min: Math.min(...runs), max: Math.max(...runs) };
+    return { ...chosen, ...range, label, runs, rival: rival?.median };
+  });
+  return plotOf(rows, 160, [
+    Plot.dot(rows, { y, x: 'rival', symbol: 'times', r: 5, stroke: rivalColor }),
+    legend('× best rival, measured', rivalColor, 500),
+  ]);
+}
+
+function legend(text: string, fill: string, dx: number): Plot.Markish {
+  return Plot.text([text], { frameAnchor: 'top-left', fill, dx, dy: -26 });
+}
+
+function plotOf(gains: readonly Row[], marginLeft: number, marks: readonly Plot.Markish[]): string {
   const plot = Plot.plot({
     document: parseHTML('<!doctype html><html><body></body></html>').document,
     width: 900,
     height: 90 + 23 * gains.length,
-    marginLeft: 310,
+    marginLeft,
     marginRight: 70,
     marginTop: 40,
     marginBottom: 50,
@@ -63,11 +87,11 @@ export function gainsPlot(): string {
         x: 'median',
         r: 4,
         stroke: measuredColor,
-        fill: ({ runs }: Gain) => (runs.length > 1 ? measuredColor : 'white'),
+        fill: ({ runs }: Row) => (runs.length > 1 ? measuredColor : 'white'),
       }),
       Plot.text(gains, {
         y,
-        text: ({ median }: Gain) => times(median),
+        text: ({ median }: Row) => times(median),
         frameAnchor: 'right',
         dx: 55,
         fill: measuredColor,
@@ -75,6 +99,7 @@ export function gainsPlot(): string {
       legend('● measured: median and range', measuredColor, 0),
       legend('○ measured once', measuredColor, 240),
       legend('◇ predicted', predictedColor, 390),
+      ...marks,
     ],
   });
   plot.setAttribute('xmlns', 'http://www.w3.org/2000/svg');

@@ -2,7 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 import { comparisonTable, experimentTable } from './experiments.ts';
-import { gainsTable, paxosSummary, valuesTable } from './gains.ts';
+import { gainsTable, paxosSummary } from './gains.ts';
+import { matrixTable } from './matrix.ts';
 import { expertsTable, othersTable, publishedTable } from './predictions.ts';
 
 /** A generated part of a document. It stands between `<!-- results:NAME -->` and `<!-- end -->`. */
@@ -16,7 +17,7 @@ export interface Section {
 
 const tables: Readonly<Record<string, Section['compute']>> = {
   gains: gainsTable,
-  values: valuesTable,
+  matrix: matrixTable,
   http: () =>
     experimentTable('wrk', [
       'System',

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { defaultPlans, latestGain } from '../../bench/results/gains.ts';
-import { gainsPlot, plotFile } from '../../bench/results/plot.ts';
+import { plots } from '../../bench/results/plot.ts';
 import { locate, sections } from '../../bench/results/sections.ts';
 import { nodeModel } from '../../cost-models/index.ts';
 import { median } from '../../src/service/measure/statistics.ts';
@@ -21,8 +21,8 @@ for (const section of sections.filter(({ name }) => name !== 'experts')) {
   });
 }
 
-test('the plot shows the recorded runs', () => {
-  expect(readFileSync(plotFile, 'utf8')).toBe(gainsPlot());
+test.each(Object.entries(plots))('%s shows the recorded runs', (path, draw) => {
+  expect(read(path)).toBe(draw());
 });
 
 test('a gain is the median and the range of the latest series, even if an earlier one was better', () => {
