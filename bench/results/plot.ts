@@ -51,6 +51,7 @@ function legend(text: string, fill: string, dx: number): Plot.Markish {
 }
 
 function plotOf(gains: readonly Row[], marginLeft: number, marks: readonly Plot.Markish[]): string {
+  const largest = Math.max(...gains.flatMap(({ max, predicted }) => [max, predicted]));
   const plot = Plot.plot({
     document: parseHTML('<!doctype html><html><body></body></html>').document,
     width: 900,
@@ -63,7 +64,7 @@ function plotOf(gains: readonly Row[], marginLeft: number, marks: readonly Plot.
       type: 'log',
       inset: 15,
       grid: true,
-      ticks: [1, 2, 3, 5, 10, 20],
+      ticks: [1, 2, 3, 5, 10, 20].filter((tick) => tick <= largest),
       tickFormat: (ratio) => `${ratio}x`,
       label: "The plan's capacity over the original's (logarithmic)",
       labelAnchor: 'center',
