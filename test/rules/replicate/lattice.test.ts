@@ -59,23 +59,19 @@ test(
 );
 
 test.each([
-  ['keys 1000', 8, 'none', 'k'],
-  ['keys 1000 zipf 1.3', 6, '4 replicas', 'k % 65521 * 4 + ordinal(c) % 4'],
-  ['keys 1', 8, '8 replicas', 'ordinal(c) % 8'],
-])(
-  'with %s on %i machines, the replicas are: %s',
-  soak,
-  async (keys, machinesMax, replicas, key) => {
-    const text = textOf('protocols/calm/kvs-lww.ir').replace('keys 1000', keys);
-    // The last machine gains less than the usual tolerance.
-    const model = { ...fixedModel(), tolerance: 0.05 };
-    const document = await planOf(text, { routeClients: true, machinesMax, model });
-    expect(document.replication).toEqual([expect.stringContaining(replicas)]);
-    expect(at(document.plan.roles, 0).partitionKey[0]).toBe(key);
-    expect(document.certificate.verdict).toBe('certified');
-    expect(differenceOf(load(text), load(document.ir))).toBeNull();
-  },
-);
+  ['keys 1000', 'none', 'k'],
+  ['keys 1000 zipf 1.0', '4 replicas', 'k % 65521 * 4 + ordinal(c) % 4'],
+  ['keys 1', '8 replicas', 'ordinal(c) % 8'],
+])('with %s, the replicas are: %s', soak, async (keys, replicas, key) => {
+  const text = textOf('protocols/calm/kvs-lww.ir').replace('keys 1000', keys);
+  // The last machine gains less than the usual tolerance.
+  const model = { ...fixedModel(), tolerance: 0.05 };
+  const document = await planOf(text, { routeClients: true, machinesMax: 8, model });
+  expect(document.replication).toEqual([expect.stringContaining(replicas)]);
+  expect(at(document.plan.roles, 0).partitionKey[0]).toBe(key);
+  expect(document.certificate.verdict).toBe('certified');
+  expect(differenceOf(load(text), load(document.ir))).toBeNull();
+});
 
 test('a stale read is a violation unless the program declares it', async () => {
   const step = await stepOf(register);

@@ -39,7 +39,7 @@ function interruptedAt(at: string, ...flags: readonly string[]): Interrupted {
 
 test.each([
   { phase: 'measure', at: 'as written', isOriginal: true, cutsFront: false },
-  { phase: 'saturate', at: 'rules', isOriginal: true, cutsFront: false },
+  { phase: 'saturate', at: 'direct', isOriginal: true, cutsFront: false },
   // The Pareto front may have only one point at this time.
   { phase: 'prove', at: '1 iteration', isOriginal: false, cutsFront: false },
   { phase: 'extract', at: 'the plan for', isOriginal: false, cutsFront: true },

@@ -297,6 +297,7 @@ test('a target without a machine limit uses as many machines as it needs', soak,
   expect(JSON.parse(out).cost).toEqual({
     objective: 'throughput',
     model: 'node',
+    tolerance: expect.any(Number),
     target: 250_000,
   });
   const { out: text } = await run('voting.ir', '--machines', '3', '--no-save');
