@@ -36,6 +36,8 @@ export function* alternativesOf({
       const forest = bestOf(tables, extracted);
       const name = forest && shapeOf(labels, forest);
       if (forest === null || name === null || found.has(name)) continue;
+      // A plan that has only passes is no alternative.
+      if (kinds.length > 0 && name === shapeName(labels)) continue;
       const deployment = summaryOfForest(forest);
       const { throughput, bottleneck } = deployment.predicted;
       const alternative = {
