@@ -98,9 +98,9 @@ const logStatus = z.object({
 
 const alternative = z.object({
   name: z.string(),
-  machines: count,
   throughput: amount,
   bottleneck: z.string(),
+  machines: count,
   deployment: summary.exactOptional(),
 });
 
