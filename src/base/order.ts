@@ -54,7 +54,8 @@ export function sorted<T>(items: Iterable<T>, compare: Comparator<T>): readonly 
 }
 
 export function sortedBy<T>(items: Iterable<T>, key: (item: T) => string | number): readonly T[] {
-  return sorted(items, by(key));
+  const keyed = Array.from(items, (item) => ({ item, key: key(item) }));
+  return keyed.sort((a, b) => compareKeys(a.key, b.key)).map(({ item }) => item);
 }
 
 /** Returns the distinct strings, sorted. */

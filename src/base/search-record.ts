@@ -41,6 +41,8 @@ export interface SearchReport {
   readonly stop: StopReason;
   /** True if the extracted plan is optimal within the searched space. */
   readonly optimal: boolean;
+  /** The most throughput that a better placement on as many machines could add, as a fraction. */
+  readonly placementGap?: number;
   /** The number of applications of each rule, by rule name. */
   readonly rules: Readonly<Record<string, number>>;
   /** The number of candidates that each search bound discarded, by the name of the bound. */

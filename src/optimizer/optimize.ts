@@ -61,7 +61,8 @@ export async function optimize(
   const loaded = loadProgram(given.source, { set: given.set ?? {} });
   if (loaded.kind === 'err') return loaded;
   const checked = (!allowsFixed(given) && given.withMoveTemplates?.(loaded.value)) || loaded.value;
-  const request = acrossZones({ ...given, source: checked.source });
+  const model = { ...given.model, ...(given.load && { load: given.load }) };
+  const request = acrossZones({ ...given, model, source: checked.source });
   const layout = { cores: request.cores ?? 1, zones: request.zones?.count ?? 1 };
   const zoneShortage = findZoneShortage(checked, layout.zones);
   if (zoneShortage !== null) return err([zoneShortage]);

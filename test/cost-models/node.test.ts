@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { nodeModel } from '../../cost-models/index.ts';
+import { defined } from '../../src/base/assert.ts';
 import { measureWorkload } from '../../src/engine/sim/profile/measure-workload.ts';
 import { type OptimizeOptions, optimize } from '../../src/index.ts';
 import { roleLoads } from '../../src/optimizer/extract/component-load.ts';
@@ -19,7 +20,8 @@ const truth = mapWork((term) => {
   if (term === 'wake') return 0;
   if (term === 'batch') return 80;
   if (term === 'flush') return 200;
-  return term === 'byte' ? 0.004 : 0.3;
+  if (term === 'socket') return 20;
+  return /byte$/i.test(term) ? 0.004 : 0.3;
 });
 
 /** Pretends that the calibration programs ran on a machine with known costs. */
@@ -38,7 +40,8 @@ async function observed(): Promise<readonly Observed[]> {
       ([role, { work }]) =>
         [1, 25].map((factor) => {
           const [batches, flushes] = [factor * work.batch, factor * work.flush];
-          const microseconds = timeOf({ ...work, batch: batches, flush: flushes }, truth);
+          const socket = factor * work.socket;
+          const microseconds = timeOf({ ...work, batch: batches, socket, flush: flushes }, truth);
           const isSaturated = factor === 1;
           return { role, work, batches, flushes, microseconds, weight: 1, isSaturated };
         }),
@@ -66,6 +69,22 @@ test(
     });
   },
 );
+
+/** The terms after which a role of the calibration programs is named. */
+const isolated = ['receive', 'send', 'toClient', 'own', 'socket', 'block', 'aggregate'] as const;
+
+test('a microbenchmark varies its unit of work, and the fit can tell all units apart', async () => {
+  const samples = (await observed()).flatMap((each) => each.samples);
+  const workOf = (name: string) => defined(samples.find(({ role }) => role === name), name).work;
+  for (const term of isolated) {
+    expect(workOf(term)[term], term).toBeGreaterThan(3 * workOf('relay')[term]);
+  }
+  for (const term of ['retainedByte', 'recordByte', 'packedByte'] as const) {
+    expect([workOf('byte')[term], workOf(term).byte / workOf('byte').byte]).toEqual([0, expect.closeTo(1, 1)]);
+  }
+  const { model } = fitModel(await observed(), 'test', 1);
+  for (const term of workTerms) expect(model.work[term], term).toBeCloseTo(truth[term], 1);
+});
 
 test('the profile tells which facts leave the fast path, and which accumulate', async () => {
   const samples = (await observed()).flatMap((each) => each.samples);

@@ -211,6 +211,7 @@ const search = z.object({
   rules: z.record(z.string(), count),
   cutOff: z.record(z.string(), count),
   optimal: z.boolean(),
+  placementGap: amount.exactOptional(),
   elapsedMs: amount.exactOptional(),
 });
 
@@ -222,6 +223,8 @@ const cost = z.object({
   cores: z.int().positive().exactOptional(),
   target: amount.exactOptional(),
   latencyMs: amount.exactOptional(),
+  clients: z.int().positive().exactOptional(),
+  via: z.literal('http').exactOptional(),
   alternative: z.string().exactOptional(),
   zones: z.object({ count: z.int().positive().max(zonesMax), delayMs: amount }).exactOptional(),
   routeClients: z.literal(true).exactOptional(),
@@ -246,6 +249,7 @@ const schema: z.ZodType<PlanDocument> = z.object({
   original: deployment.extend({ placement }),
   plan: deployment.extend({ channels: z.array(channel), placement }),
   measured: z.array(measuredPlan).exactOptional(),
+  breakEvenClients: count.exactOptional(),
   frontier: z.array(frontierPoint),
   trace: z.array(step),
   declined: z.array(declined),

@@ -51,6 +51,8 @@ export interface PlanDocument {
   readonly alternatives?: readonly Alternative[];
   /** The plans that `--measure` has benchmarked, in the order of their discovery. */
   readonly measured?: readonly MeasuredPlan[];
+  /** The fewest concurrent requests with which the plan beats the original. Absent if it never does. */
+  readonly breakEvenClients?: number;
   /** The Pareto front of machines against throughput, by ascending machines. */
   readonly frontier: readonly FrontierPoint[];
   /** The rewrites that lead from the original to the plan, in order. */
@@ -194,7 +196,15 @@ export interface ProgramReference {
 /** The quantity to optimize. Throughput is maximized, and the others are minimized. */
 export type Objective = 'throughput' | 'latency' | 'machines' | 'dollars';
 
-export interface CostRequest {
+/** The load that a plan is for. */
+export interface Load {
+  /** The number of concurrent requests. Without it, there are enough to saturate any plan. */
+  readonly clients?: number;
+  /** Present if the requests pass through the HTTP gateway. */
+  readonly via?: 'http';
+}
+
+export interface CostRequest extends Load {
   readonly objective: Objective;
   /** The name of the cost model. */
   readonly model: string;
@@ -223,7 +233,7 @@ export interface Zones {
 
 /** The cost model's predictions for a deployment. */
 export interface Prediction {
-  /** The rate at which the busiest host saturates, in commands per second. */
+  /** Commands per second: with `cost.clients`, or else when the busiest host saturates. */
   readonly throughput: number;
   /** The latency of one command in an unloaded system, in milliseconds. */
   readonly latencyMs?: number;

@@ -6,6 +6,8 @@
 export interface LoadProfile {
   /** By role. Absent unless the cost model describes an engine that batches its inputs. */
   readonly saturated?: Readonly<Record<string, TickCounts>>;
+  /** The same if the messages of other processes overtake each other, as those of partitions do. */
+  readonly reordered?: Readonly<Record<string, TickCounts>>;
   /** The number of commands that were counted. */
   readonly commands: number;
   /**
@@ -17,6 +19,8 @@ export interface LoadProfile {
   readonly roles: readonly RoleLoad[];
   /** The remaining processes by role, among which a cost model may find a busier one. */
   readonly otherMembers?: ReadonlyMap<string, readonly RoleLoad[]>;
+  /** By role: the load of its second busiest member, as a share of the busiest one's. Absent means 1. */
+  readonly followerShares?: Readonly<Record<string, number>>;
   /** For each channel, the distribution of each column over all messages. */
   readonly keys: Readonly<Record<string, readonly KeyDistribution[]>>;
   /**
@@ -34,9 +38,24 @@ export interface TickCounts {
   readonly fullTicks: number;
   /** Facts that are written to disk, or erased there. */
   readonly records: number;
+  readonly recordBytes: number;
   /** The times that the process takes its waiting inputs, and those of them that end in a flush. */
   readonly batches: number;
   readonly flushes: number;
+  /** The connections that its batches read, plus those that they write. */
+  readonly sockets: number;
+}
+
+export function mapTickCounts(value: (name: keyof TickCounts) => number): TickCounts {
+  return {
+    blocks: value('blocks'),
+    fullTicks: value('fullTicks'),
+    records: value('records'),
+    recordBytes: value('recordBytes'),
+    batches: value('batches'),
+    flushes: value('flushes'),
+    sockets: value('sockets'),
+  };
 }
 
 /** The chain of messages that a command waited for, from the client back to the client. */

@@ -29,8 +29,11 @@ export interface Hardware {
 
 export const zonesMax = 32;
 
+/** Up to this many HTTP connections all go to the first host. They leave its core idle time. */
+export const fewConnections = 32;
+
 /** One node of a role. All numbers start at 0. */
-interface PlacedNode {
+export interface PlacedNode {
   readonly role: string;
   readonly group: number;
   readonly member: number;
@@ -165,30 +168,54 @@ export interface SharedHosts {
   readonly bottleneck: string;
 }
 
+/** Returns what a node costs a host that has these nodes. */
+export type NodeCost = (node: PlacedNode, host: readonly PlacedNode[]) => number;
+
 /**
  * Balances the nodes over the hosts of `count` machines, which must be at least `fewestMachines`.
- * The most expensive members go first, each to the least loaded host that may take it (Graham's
- * longest processing time rule). `costOf` gives the cost of one node of a role.
+ * The most expensive members go first, each to the host that is then least loaded (Graham's longest
+ * processing time rule).
  */
 export function shareHosts(
   roles: readonly RoleSize[],
   { cores, spares, zones = 1 }: Hardware,
   count: number,
-  costOf: (role: string) => number,
+  costOf: NodeCost,
 ): SharedHosts {
   const loadOf = (nodes: readonly PlacedNode[]): number =>
-    sum(nodes.map(({ role }) => costOf(role)));
-  const lightest = (hosts: readonly PlacedNode[][]) => at(sortedBy(hosts, loadOf), 0);
+    sum(nodes.map((node) => costOf(node, nodes)));
+  const loads = new Map<readonly PlacedNode[], number>();
+  const lightest = (hosts: readonly PlacedNode[][]) =>
+    hosts.reduce((a, b) => ((loads.get(b) ?? 0) < (loads.get(a) ?? 0) ? b : a));
+  // Only the nodes of one group make each other cheaper.
+  const loadWith = (host: readonly PlacedNode[], member: readonly PlacedNode[], own: number) =>
+    host.some(({ group }) => group === at(member, 0).group)
+      ? loadOf([...host, ...member])
+      : (loads.get(host) ?? 0) + own;
   const machines = upTo(count).map((number) => ({
     zone: number % zones,
     hosts: upTo(cores).map((): PlacedNode[] => []),
   }));
-  for (const peers of sortedBy(peersOf(roles, spares), (each) => -loadOf(at(each, 0)))) {
-    const byLoad = sortedBy(machines, ({ hosts }) => loadOf(lightest(hosts)));
-    const chosen = acrossZones(byLoad).slice(0, peers.length);
-    const rotated = leastRepeating(chosen, peers, ({ hosts }) => hosts.flat());
-    for (const [member, { hosts }] of rotated.entries()) {
-      for (const node of at(peers, member)) lightest(hosts).push(node);
+  const turns = peersOf(roles, spares).flatMap((peers) => {
+    const taken: typeof machines = [];
+    // The standbys of a leader wait for their own turn, and fill what the busy nodes leave.
+    const byCost = groupBy(peers, loadOf);
+    return Array.from(byCost, ([cost, members]) => ({ cost, members, taken }));
+  });
+  for (const { cost, members, taken } of sortedBy(turns, (each) => -each.cost)) {
+    const free = machines.filter((machine) => !taken.includes(machine));
+    const byLoad = sortedBy(free, ({ hosts }) => loadWith(lightest(hosts), at(members, 0), cost));
+    const chosen = acrossZones([...taken, ...byLoad])
+      .filter((machine) => !taken.includes(machine))
+      .slice(0, members.length);
+    taken.push(...chosen);
+    const rotated = leastRepeating(chosen, members, ({ hosts }) => hosts.flat());
+    for (const [index, { hosts }] of rotated.entries()) {
+      for (const node of at(members, index)) {
+        const host = lightest(hosts);
+        host.push(node);
+        loads.set(host, loadOf(host));
+      }
     }
   }
   const used = machines.filter(({ hosts }) => hosts.some((host) => host.length > 0));
@@ -200,7 +227,7 @@ export function shareHosts(
     0,
   );
   const { role } = at(
-    sortedBy(busiest, (node) => -costOf(node.role)),
+    sortedBy(busiest, (node) => -costOf(node, busiest)),
     0,
   );
   return { placement: withNames(used, roles), cost: loadOf(busiest), bottleneck: role };

@@ -8,6 +8,7 @@ import type {
   BlockedRewrite,
   FrontierPoint,
   LogStatus,
+  Objective,
   PlanDocument,
 } from './document.ts';
 import { nodeCount, sharesHosts } from './machines.ts';
@@ -124,8 +125,11 @@ export function isWithinLimit(machines: number, { machinesMax }: PlanDocument['c
 }
 
 /** Returns whether the request asks for the most throughput, rather than for a given rate. */
-export function maximizesThroughput({ objective, target }: PlanDocument['cost']): boolean {
-  return objective === 'throughput' && target === undefined;
+export function maximizesThroughput(request: {
+  readonly objective: Objective;
+  readonly target?: number | null;
+}): boolean {
+  return request.objective === 'throughput' && (request.target ?? null) === null;
 }
 
 /** Returns whether a point of the front would serve the request better than the chosen plan. */

@@ -30,7 +30,9 @@ const leavesMax = 3;
  * Returns the fewest bottlenecks whose relief gains more than the model's tolerance, or null. If the
  * machine limit leaves no room, and more machines alone do not help, twice the limit is tried.
  */
-export function headroomOf({ table, machinesMax }: Extracted): Headroom | null {
+export function headroomOf({ table: chosen, machinesMax }: Extracted): Headroom | null {
+  // A bottleneck is one component, so hosts are not shared here.
+  const { sharedOn: _, ...table } = chosen;
   const within = fastest(table, machinesMax);
   const beyond = fastest(table, 2 * machinesMax);
   if (within === null || beyond === null) return null;

@@ -38,11 +38,13 @@ import type { Application, Saturated } from '../rewrite/saturate.ts';
 import { baselineOf } from './baseline.ts';
 import { leavesOfTree, type PlacedLeaf, type PlanForest } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
+import { breakEvenClients } from './concurrency.ts';
 import { toleranceOf } from './cost-model.ts';
 import type { Extracted } from './extract.ts';
 import { forestAfterSteps, originalForest, placeForest, respelled, stepsOf } from './place.ts';
 import type { PlanTable } from './plan-table.ts';
 import { type Forecast, predictForest } from './predict.ts';
+import { withCounts } from './service-counts.ts';
 import { passWitness, refinementWitness } from './step-witness.ts';
 import { trafficOf } from './traffic.ts';
 
@@ -83,10 +85,10 @@ export function documentOf(
 ): UncheckedPlan {
   const { table, request } = extracted;
   const { base } = table.searched;
-  const uncut = lowerForest(originalForest(table));
+  const uncut = lowerForest(originalForest(withCounts(table.inOrder ?? table, table.chosen)));
   const baselines = [...before.map((each) => lowerBaseline(each, table)), uncut];
   const original = baselines[0] ?? uncut;
-  const refinements = traceOf(extracted, saturated);
+  const refinements = traceOf(extracted, saturated, uncut);
   // Without a refinement, the plan is exactly the program that the last pass produced.
   const chosen =
     refinements.length > 0 || extracted.forest.shared ? lowerForest(extracted.forest) : uncut;
@@ -103,10 +105,12 @@ export function documentOf(
     ...(extracted.isCapped ? { machinesMax: extracted.machinesMax } : {}),
     ...(request.target === null ? {} : { target: request.target }),
     ...(request.latencyMs !== undefined && { latencyMs: request.latencyMs }),
+    ...request.model.load,
     ...(saturated.space.introduced.routeClients === true && redirectsClients(base, plan.program)
       ? { routeClients: true }
       : {}),
   };
+  const breakEven = breakEvenClients(original.forecast, plan.forecast);
   return {
     schema: PLAN_SCHEMA,
     version: VERSION,
@@ -126,6 +130,7 @@ export function documentOf(
       ...groupsIn(plan.base, design),
       channels: describeChannels(original.program, plan.program),
     },
+    ...(breakEven !== null && { breakEvenClients: breakEven }),
     frontier: extracted.front.map((forest) => frontierPoint(lowerForest(forest))),
     trace: [...wholeProgramSteps(changes, baselines, table), ...refinements],
     declined: saturated.declined,
@@ -167,7 +172,7 @@ function redirectsClients(base: Program, plan: Program): boolean {
 
 /** Reports how the search ended, including what the profiler and the extraction cut off. */
 function searchReportOf(
-  { optimal, interrupted, pointsLeftOut }: Extracted,
+  { optimal, placementGap, interrupted, pointsLeftOut }: Extracted,
   { report }: Saturated,
   { commandsLeftOut, isNominal }: RunFindings,
 ): PlanDocument['search'] {
@@ -180,6 +185,7 @@ function searchReportOf(
       ...(pointsLeftOut ? { 'parts of the front': 1 } : {}),
     },
     optimal,
+    ...(placementGap > 0 && { placementGap }),
   };
 }
 
@@ -317,10 +323,14 @@ function wholeProgramSteps(
  * Returns the trace steps of the plan's rewrites, each with its witness, the predictions before and
  * after it, and the resulting program.
  */
-function traceOf(extracted: Extracted, saturated: Saturated): readonly UncheckedStep[] {
+function traceOf(
+  extracted: Extracted,
+  saturated: Saturated,
+  uncut: LoweredPlan,
+): readonly UncheckedStep[] {
   const { table, forest } = extracted;
   const steps = stepsOf(forest);
-  let before = lowerForest(forestAfterSteps(table, forest, 0));
+  let before = uncut;
   const trace: UncheckedStep[] = [];
   for (const [index, step] of steps.entries()) {
     const after = lowerForest(forestAfterSteps(table, forest, index + 1));

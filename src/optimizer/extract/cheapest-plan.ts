@@ -19,6 +19,7 @@ import { compareArrays, compareNumbers, compareStrings } from '../../base/order.
 import { bestTrees, bestTreesByClass, type TreeCosts } from '../../egraph/extract/best-trees.ts';
 import type { ClassId } from '../../egraph/ids.ts';
 import type { SharedHosts } from '../../language/plan/machines.ts';
+import { gatewayTimeOf } from './cost-model.ts';
 import { type Cut, type Leaf, type PlanTable, periodOf, type RoleTable } from './plan-table.ts';
 
 /** The plan of one role: a binary tree of cuts, whose leaves are components with process counts. */
@@ -76,12 +77,9 @@ export interface PlanForest {
 /** The most processes per member that are considered for one component. */
 export const processesMax = 4_096;
 
-/**
- * Returns up to `width` cheapest plans of a role, best first. The list is empty if no plan meets
- * `period`, in picoseconds per command.
- */
-export function bestOfRole(role: RoleTable, period: number, width: number): readonly Choice[] {
-  return bestTrees(role, costsAt(period), width);
+/** Returns the cheapest plan of a role that meets `period`, in picoseconds per command, if any. */
+export function bestOfRole(role: RoleTable, period: number): Choice | undefined {
+  return bestTrees(role, costsAt(period), 1)[0];
 }
 
 /**
@@ -118,22 +116,26 @@ function costsAt(period: number): TreeCosts<ClassId, Leaf | Cut, Choice> {
 
 /** Returns the cheapest plan that meets `period`, or null if some role has none. */
 export function cheapestForest(table: PlanTable, period: number): PlanForest | null {
-  const choices = table.roles.map((role) => bestOfRole(role, period, 1)[0]);
+  const choices = table.roles.map((role) => bestOfRole(role, period));
   const trees = choices.flatMap((choice) => (choice === undefined ? [] : [choice.tree]));
-  return trees.length < choices.length ? null : forestOf(table, trees);
+  if (trees.length < choices.length) return null;
+  const forest = forestOf(table, trees);
+  return forest.period <= period ? forest : null;
 }
 
 export function leavesOfTree(tree: PlanTree): readonly PlacedLeaf[] {
   return tree.kind === 'leaf' ? [tree] : [...leavesOfTree(tree.stay), ...leavesOfTree(tree.move)];
 }
 
+/** Without shared hosts, one further host has the only gateway. */
 export function forestOf(table: PlanTable, trees: readonly PlanTree[]): PlanForest {
   const leaves = trees.flatMap(leavesOfTree);
+  const gateway = 1e6 * gatewayTimeOf(table.model);
   return {
     table,
     trees,
     machines: sum(leaves.map(({ leaf, processes }) => leaf.machines * processes)),
-    period: leaves.reduce((longest, each) => Math.max(longest, each.period), 0),
+    period: leaves.reduce((longest, each) => Math.max(longest, each.period), gateway),
   };
 }
 

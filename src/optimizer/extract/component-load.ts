@@ -16,12 +16,13 @@ import { expressionsOf } from '../../language/ir/pattern.ts';
 import type { Channel, Program, Role } from '../../language/ir/program.ts';
 import { channelNamed, inboundChannels, roleNamed } from '../../language/ir/schema.ts';
 import { partitionsOf } from '../../language/ir/size.ts';
-import type {
-  KeyDistribution,
-  LoadProfile,
-  RoleLoad,
-  TickCounts,
-  Traffic,
+import {
+  type KeyDistribution,
+  type LoadProfile,
+  mapTickCounts,
+  type RoleLoad,
+  type TickCounts,
+  type Traffic,
 } from '../../language/plan/load-profile.ts';
 import type { ComponentView } from '../rewrite/component-view.ts';
 import { mapWork, type Work } from './cost-model.ts';
@@ -109,7 +110,13 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
   const sent = sum(allSends.map((each) => each.traffic.messages));
   const ticks = ticksOf(measured, load, { inputs, facts: count(facts) + sent });
   const writes = count(facts.filter((clause) => writesToDisk(durable, clause)));
-  const packs = (clause: Clause) => expressionsOf(clause).flatMap(callsIn).includes('pack');
+  const calling = (name: string): readonly Clause[] =>
+    facts.filter((clause) => expressionsOf(clause).flatMap(callsIn).includes(name));
+  const convertsPacks = count([...calling('pack'), ...calling('unpack')]) > 0;
+  const largestBytes = Math.max(0, ...received.map(({ traffic }) => traffic.bytes));
+  const filled = filledRelations(view, load);
+  const hashed = filled.filter(({ isRing }) => !isRing);
+  const records = Math.min(ticks.records, 2 * writes);
   const work: Work = {
     wake: Math.min(1, messages * processes) / processes,
     receive: messages,
@@ -122,14 +129,19 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
     aggregate: count(facts.filter(({ head }) => head.args.some((arg) => arg.kind !== 'plain'))),
     sync: Math.min(load.syncs, writes),
     stored: count(insertions(facts)),
-    retained: retainedFacts(view, load),
+    inserted: sum(hashed.map((each) => each.facts)),
+    retained: sum(hashed.filter(({ grows }) => grows).map((each) => each.facts)),
+    retainedByte: largestBytes * filled.filter(({ grows, hasText }) => grows && hasText).length,
     own: inputs - messages,
-    pack: count(facts.filter(packs)),
-    record: Math.min(ticks.records, 2 * writes),
+    pack: count(calling('pack')),
+    packedByte: convertsPacks ? sum(received.map(({ traffic }) => traffic.bytes)) : 0,
+    record: records,
+    recordByte: records === 0 ? 0 : (ticks.recordBytes * records) / ticks.records,
     block: ticks.blocks,
     fullTick: ticks.fullTicks,
     clause: ticks.fullTicks * view.component.clauses.length,
     batch: ticks.batches,
+    socket: ticks.sockets,
     flush: Math.min(ticks.flushes, writes),
   };
   const arrivals = arriving.map(({ channel, traffic, keys }) => {
@@ -147,7 +159,7 @@ function isAddressedToSelf({ head }: Clause): boolean {
 
 /**
  * Returns the counts of a component with this many inputs and derived facts per command. It has the
- * role's batches and full ticks per input, its blocks per input or fact, and all of its writes.
+ * role's sockets and full ticks per input, its blocks per input or fact, and all of its writes.
  */
 function ticksOf(
   { program, profile }: Measured,
@@ -158,14 +170,16 @@ function ticksOf(
   const allInputs = sum(Object.values(load.received).map(({ messages }) => messages));
   const { clauses = [] } = roleNamed(program, load.role) ?? {};
   const allFacts = sum(clauses.map(({ id }) => load.derived[id] ?? load.sent[id]?.messages ?? 0));
-  if (counts === undefined || allInputs === 0) {
-    return { blocks: 0, fullTicks: 0, records: 0, batches: 0, flushes: 0 };
-  }
+  if (counts === undefined || allInputs === 0) return mapTickCounts(() => 0);
+  // A component wakes up as often as its role does, unless its inputs are rarer than that.
+  const batches = Math.min(counts.batches, inputs);
+  const socketsMin = Math.min(counts.sockets, 2 * batches);
   return {
     ...counts,
     blocks: (counts.blocks * (inputs + facts)) / (allInputs + allFacts),
     fullTicks: (counts.fullTicks * inputs) / allInputs,
-    batches: (counts.batches * inputs) / allInputs,
+    batches,
+    sockets: Math.max(socketsMin, (counts.sockets * inputs) / allInputs),
   };
 }
 
@@ -272,28 +286,39 @@ function insertions(clauses: readonly Clause[]): readonly Clause[] {
   return clauses.filter((clause) => kept.has(clause.head.relation) && !carries(clause));
 }
 
+interface FilledRelation {
+  /** Inserted facts per command. */
+  readonly facts: number;
+  /** True if the profiling run deleted nothing. */
+  readonly grows: boolean;
+  /** True if a column can hold a large value. */
+  readonly hasText: boolean;
+  /** The engine keeps a log in a ring buffer if it is in memory, is filled by `:+`, and is truncated. */
+  readonly isRing: boolean;
+}
+
 /**
- * Returns the facts per command that go into relations from which the profiling run deleted nothing.
- * Two kinds of relation do not count. A table that inputs overwrite grows only until it has seen
- * every key. And the engine keeps a log in a ring buffer if it is in memory, is filled by `:+`
- * clauses, and is truncated.
+ * Returns the relations that keep facts with new keys. A table that inputs overwrite does not count,
+ * because it grows only until it has seen every key.
  */
-function retainedFacts(view: ComponentView, load: RoleLoad): number {
+function filledRelations(view: ComponentView, load: RoleLoad): readonly FilledRelation[] {
   const { clauses } = view.component;
   const events = eventRelations(view.program, view.role);
   const durable = durableOf(view);
   const byRelation = groupBy(insertions(clauses), ({ head }) => head.relation);
-  const counts = [...byRelation].map(([relation, inserting]) => {
+  return [...byRelation].flatMap(([relation, inserting]) => {
     const guards = clauses
       .filter((clause) => clause.head.relation === relation && carries(clause))
       .flatMap(({ body }) => body.filter((literal) => literal.kind === 'negated'));
     const isOverwritten = guards.some(({ atom }) => events.has(atom.relation));
+    const facts = sum(inserting.map(({ id }) => load.derived[id] ?? 0));
+    if (isOverwritten || facts === 0) return [];
+    const grows = (load.grown?.[relation] ?? 0) >= 0.99 * facts;
+    const { columns = [] } = view.role.relations.find(({ name }) => name === relation) ?? {};
+    const hasText = columns.some(({ type }) => !['int', 'bool', 'id'].includes(type.kind));
     const isAppended = !durable.has(relation) && inserting.every(({ kind }) => kind === 'next');
-    if (isOverwritten || (isAppended && guards.length > 0)) return 0;
-    const inserted = sum(inserting.map(({ id }) => load.derived[id] ?? 0));
-    return (load.grown?.[relation] ?? 0) >= 0.99 * inserted ? inserted : 0;
+    return [{ facts, grows, hasText, isRing: isAppended && guards.length > 0 }];
   });
-  return sum(counts);
 }
 
 /** A clause that only persists a durable fact writes nothing. */

@@ -5,6 +5,8 @@
  * reads them, `component-load.ts` counts the work, and `predict.ts` makes the predictions.
  */
 
+import type { Load } from '../../language/plan/document.ts';
+
 /** All work terms, in the order in which reports list them. */
 export const workTerms = [
   'wake',
@@ -18,14 +20,19 @@ export const workTerms = [
   'aggregate',
   'sync',
   'stored',
+  'inserted',
   'retained',
+  'retainedByte',
   'own',
   'pack',
+  'packedByte',
   'record',
+  'recordByte',
   'block',
   'fullTick',
   'clause',
   'batch',
+  'socket',
   'flush',
 ] as const;
 
@@ -45,15 +52,19 @@ export const workTerms = [
  * - `sync`: a tick that writes to disk. It covers the log record and the system call; waiting for
  *   the disk takes no processor time.
  * - `stored`: a surcharge for a fact that outlives its tick, and so is indexed and later deleted.
+ * - `inserted`: a further surcharge if its key is new, so that a hash table grows and shrinks.
  * - `retained`: a further surcharge for a fact that outlives many commands, such as an entry of a
  *   log. Its table outgrows the caches, and the garbage collector copies and traces it.
+ * - `retainedByte`: one byte of a value that such a table or a ring buffer keeps.
  * - `own`: a message of a process to itself, which is neither sent nor received.
  * - `pack`: a value that is packed.
- * - `record`: a fact that is written to disk or erased there.
+ * - `packedByte`: one byte that is packed or unpacked.
+ * - `record`, `recordByte`: a fact that is written to disk or erased there, and one byte of it.
  * - `block`: a function call, iteration or branch of the generated code.
  * - `fullTick`: a tick off the fast path.
  * - `clause`: one clause that such a tick runs or skips.
- * - `batch`: waking up, reading the sockets and writing to them, for all inputs that have queued up.
+ * - `batch`: waking up with cold caches, for all inputs that have queued up.
+ * - `socket`: one connection that a batch reads or writes.
  * - `flush`: one group commit.
  */
 export type WorkTerm = (typeof workTerms)[number];
@@ -78,6 +89,8 @@ export interface CostModel {
   /** Microseconds of processor time per unit of each term. */
   readonly work: Work;
   readonly latency: LatencyCosts;
+  /** Microseconds that the gateway spends on one HTTP request. */
+  readonly httpMicroseconds?: number;
   readonly dollarsPerMachineHour: number;
   /**
    * The model's relative error in throughput or latency, as a fraction. No machines are added for a
@@ -88,6 +101,8 @@ export interface CostModel {
   readonly spendsWholeCap: boolean;
   /** For each group of figures, its source and how it was measured or fitted. */
   readonly provenance: Readonly<Record<string, string>>;
+  /** The load that the predictions are for. A request sets it, and a file has none. */
+  readonly load?: Load;
 }
 
 export const NO_WORK: Work = mapWork(() => 0);
@@ -108,6 +123,16 @@ export function toleranceOf(
 /** Returns the processor time that `work` takes at the given unit costs, in microseconds. */
 export function timeOf(work: Work, costs: Work): number {
   return workTerms.reduce((sum, term) => sum + work[term] * costs[term], 0);
+}
+
+/** Returns the part of `timeOf` that a process spends per batch. More partitions do not divide it. */
+export function fixedTimeOf(work: Work, costs: Work): number {
+  return work.batch * costs.batch + work.socket * costs.socket + work.flush * costs.flush;
+}
+
+/** Returns the microseconds per command that the planned load costs at the gateways. */
+export function gatewayTimeOf({ load, httpMicroseconds = 0 }: CostModel): number {
+  return load?.via === 'http' ? httpMicroseconds : 0;
 }
 
 /** Checks whether a model prices the work of a process whose inputs have queued up. */

@@ -8,14 +8,17 @@ import { compareNumbers, sorted, sortedBy } from '../../base/order.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
 import { machinesOf } from '../../language/ir/size.ts';
 import type { Objective } from '../../language/plan/document.ts';
+import { maximizesThroughput } from '../../language/plan/wording.ts';
 import { baselineOf } from './baseline.ts';
 import type { PlanForest } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
+import { loadedFront, smallestNearFastest } from './concurrency.ts';
 import { type CostModel, toleranceOf } from './cost-model.ts';
 import { type LatencyRanking, searchByLatencyTimeSliced } from './latency.ts';
 import { originalForest } from './place.ts';
 import type { PlanTable } from './plan-table.ts';
 import { predictForest } from './predict.ts';
+import { placementGap } from './shared-hosts.ts';
 import {
   cheapestOfEach,
   cheapestPlan,
@@ -61,9 +64,12 @@ export interface Extracted {
   readonly periodMax: number;
   /**
    * True if the plan is optimal in the searched space. The dynamic program always is (see
-   * `cheapest-plan.ts`), and the latency search is unless it was cut off. Shared hosts need not be.
+   * `cheapest-plan.ts`), and the latency search is unless it was cut off. A packing of shared hosts is if it
+   * meets its bound.
    */
   readonly optimal: boolean;
+  /** The most throughput that a better packing could add, as a fraction. */
+  readonly placementGap: number;
   /** True if the best plan would be another one without the limit on latency. */
   readonly latencyBinds: boolean;
 }
@@ -87,17 +93,17 @@ export function* extractPlan(
   const baseline = yield* baselineOf(given, request.model);
   const machinesMax = machineCap(request, baseline.machines);
   const periodSweep = sweep(tables, FRONT_FACTOR * machinesMax);
-  const { points, complete } = yield* paretoFrontTimeSliced(
-    periodSweep,
-    FRONT_FACTOR * machinesMax,
-    machinesMax,
-  );
+  const isAtPeak = request.model.load?.clients === undefined;
+  const { points, complete } = isAtPeak
+    ? yield* paretoFrontTimeSliced(periodSweep, FRONT_FACTOR * machinesMax, machinesMax)
+    : yield* loadedFront(tables, machinesMax);
   const kept = request.latencyMs === undefined ? baseline.period : Infinity;
   const periodMax = request.target === null ? kept : PICOSECONDS_PER_SECOND / request.target;
   const problem = { tables, request, machinesMax, periodMax, periodSweep, front: points };
   const { best, optimal, latencyBinds = false } = yield* chooseWithinLatency(problem);
   const isInterrupted = yield;
   const forest = best ?? originalForest(at(tables, 0));
+  const gap = isAtPeak ? placementGap(tables, forest) : 0;
   return {
     table: forest.table,
     request,
@@ -109,7 +115,8 @@ export function* extractPlan(
     forest,
     reached: best !== null,
     periodMax,
-    optimal: optimal && forest.shared === undefined,
+    optimal: optimal && gap === 0,
+    placementGap: gap,
     latencyBinds,
   };
 }
@@ -153,10 +160,6 @@ interface Choice {
   readonly latencyBinds?: boolean;
 }
 
-export function maximizesThroughput({ objective, target }: ExtractRequest): boolean {
-  return objective === 'throughput' && target === null;
-}
-
 /** Returns the predicted latency without load in milliseconds, which is infinite if no command is answered. */
 export function latencyOf(forest: PlanForest): number {
   return predictForest(forest).prediction.latencyMs ?? Number.POSITIVE_INFINITY;
@@ -189,6 +192,10 @@ function* choose(problem: Problem): TimeSliced<Choice> {
   if (request.objective === 'latency') {
     const { ranked, complete } = yield* rankByLatency(problem);
     return { best: ranked[0] ?? null, optimal: complete };
+  }
+  if (request.model.load?.clients !== undefined) {
+    const tolerance = toleranceOf(request.model, request.machinesMax);
+    return { best: smallestNearFastest(problem.front, machinesMax, tolerance), optimal: false };
   }
   if (maximizesThroughput(request)) return { best: chooseByThroughput(problem), optimal: true };
   // All machines have the same price, so the fewest machines also cost the fewest dollars.
@@ -271,8 +278,9 @@ function rankByLatency({
   request,
   machinesMax,
   front,
+  periodMax,
 }: Problem): TimeSliced<LatencyRanking> {
-  const period = request.target === null ? Infinity : PICOSECONDS_PER_SECOND / request.target;
+  const period = request.target === null ? Infinity : periodMax;
   return searchByLatencyTimeSliced(at(tables, 0), {
     cap: machinesMax,
     period,

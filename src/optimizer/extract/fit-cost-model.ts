@@ -43,7 +43,9 @@ interface Row {
 /** Scales a sample by its weight and its size under the `costs` of the previous round. */
 function rowOf(sample: Sample, costs: readonly number[] | null): Row {
   // A process wakes up for a batch, not for a command.
-  const work = { ...sample.work, wake: 0, batch: sample.batches, flush: sample.flushes };
+  const { batches: batch, flushes: flush } = sample;
+  const socket = (sample.work.socket * batch) / sample.work.batch || 0;
+  const work = { ...sample.work, wake: 0, batch, socket, flush };
   const units = workTerms.map((term) => work[term]);
   const fitted = costs === null ? 0 : sum(units.map((each, term) => each * at(costs, term)));
   // The measured time stands in for the fitted one until there is a fit.

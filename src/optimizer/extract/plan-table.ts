@@ -16,7 +16,7 @@ import type { ComponentView } from '../rewrite/component-view.ts';
 import type { Forward, Policy } from '../rewrite/language.ts';
 import type { PlanNode } from '../rewrite/space.ts';
 import { type ComponentLoad, type Count, componentLoad, type Measured } from './component-load.ts';
-import { type CostModel, timeOf } from './cost-model.ts';
+import { type CostModel, fixedTimeOf, timeOf } from './cost-model.ts';
 import type { Counts } from './count.ts';
 import { type CommandPath, commandPath } from './critical-path.ts';
 import { busiestShare, heaviestShare } from './skew.ts';
@@ -74,6 +74,8 @@ export interface Leaf {
   readonly load: ComponentLoad;
   /** Processor time per command, summed over the component's processes of the busiest member. */
   readonly picoseconds: number;
+  /** The part of that time which each of those processes spends in full. */
+  readonly fixed: number;
   /** Messages sent and received per command, summed over the same processes. */
   readonly messages: number;
   /** The machines that it takes to give every member one process of this leaf. */
@@ -109,6 +111,8 @@ export interface RoleTable {
   /** The reachable classes, with children before parents except in cycles. */
   readonly classes: readonly PlanClass[];
   readonly cyclic: boolean;
+  /** The load of each further member, as a share of the first one's. */
+  readonly followerShare?: number;
 }
 
 export interface PlanTable {
@@ -124,6 +128,10 @@ export interface PlanTable {
   readonly sharedOn?: Hardware;
   /** The number of passes and client routes that its plans need. A plan must gain by them. */
   readonly extras?: number;
+  /** True if a command waits for a batch. */
+  readonly isBatched?: boolean;
+  /** If this table pays for reordered messages: the one that does not. */
+  readonly inOrder?: PlanTable;
 }
 
 /** Builds the plan table, with one plan class per time slice. */
@@ -136,7 +144,8 @@ export function* planTable(
   const roles: RoleTable[] = [];
   for (const { role, plan } of searched.roots) roles.push(yield* roleTable(role, plan, context));
   const { counts = [] } = measured;
-  return { searched, model, roles, path: commandPath(measured), counts, chosen: {} };
+  const isBatched = counts.some(({ role }) => role !== null);
+  return { searched, model, roles, path: commandPath(measured), counts, chosen: {}, isBatched };
 }
 
 function* roleTable(role: string, plan: ClassId, context: Context): TimeSliced<RoleTable> {
@@ -158,12 +167,22 @@ function* roleTable(role: string, plan: ClassId, context: Context): TimeSliced<R
     root: plan,
     classes: order.map((id) => ({ id, nodes: nodes.get(id) ?? [] })),
     cyclic: sccs.some((scc) => scc.cyclic),
+    followerShare: context.measured.profile.followerShares?.[role] ?? 1,
   };
 }
 
 /** Returns the busiest process's picoseconds per command, with `processes` processes per member. */
 export function periodOf(leaf: Leaf, processes: number): number {
-  return leaf.picoseconds * leaf.shareOf(processes);
+  return leaf.fixed + (leaf.picoseconds - leaf.fixed) * leaf.shareOf(processes);
+}
+
+/** Returns the table with only the allowed plan nodes. */
+export function withOnly(table: PlanTable, isAllowed: (node: Leaf | Cut) => boolean): PlanTable {
+  const roles = table.roles.map((role) => ({
+    ...role,
+    classes: role.classes.map(({ id, nodes }) => ({ id, nodes: nodes.filter(isAllowed) })),
+  }));
+  return { ...table, roles };
 }
 
 export function leavesOf(table: Pick<PlanTable, 'roles'>): readonly Leaf[] {
@@ -175,7 +194,7 @@ export function leavesOf(table: Pick<PlanTable, 'roles'>): readonly Leaf[] {
 
 /**
  * Adds a partitioning of each leaf that no rule has proposed, to find a bound. It divides this share of
- * the leaf's work evenly, at no cost. A plan with it cannot be lowered.
+ * the leaf's work evenly, at no cost but that of waking up and flushing. A plan with it cannot be lowered.
  */
 export function withEvenPartitions(
   table: PlanTable,
@@ -189,6 +208,7 @@ export function withEvenPartitions(
       return {
         ...leaf,
         partitioning,
+        fixed: 1e6 * fixedTimeOf({ ...leaf.load.work, socket: 0 }, table.model.work),
         shareOf: (processes: number) => Math.max(rest, 1 / processes),
       };
     });
@@ -251,6 +271,7 @@ function unpartitionedLeaf(component: NodeId, context: Context): Leaf {
     partitioning: null,
     load,
     picoseconds: Math.round((timeOf(load.work, model.work) + load.functionTime) * 1e6),
+    fixed: Math.round(fixedTimeOf(load.work, model.work) * 1e6),
     messages: load.work.receive + load.work.send,
     machines: copiesOf(searched.base, role) * partitionsOf(searched.base, role),
     shareOf: () => 1,

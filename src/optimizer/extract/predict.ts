@@ -14,7 +14,7 @@ import type { CriticalPath } from '../../language/plan/load-profile.ts';
 import { lowerPlacement } from '../../language/plan/lower.ts';
 import type { PlanForest } from './cheapest-plan.ts';
 import { type Measured, roleLoads } from './component-load.ts';
-import { type CostModel, timeOf } from './cost-model.ts';
+import { type CostModel, gatewayTimeOf, timeOf } from './cost-model.ts';
 import { pathCost } from './critical-path.ts';
 import { costModelMessages } from './messages.ts';
 import { placeForest } from './place.ts';
@@ -32,6 +32,10 @@ export interface Forecast {
   readonly prediction: Prediction;
   readonly machines: number;
   readonly roles: readonly RolePrediction[];
+  /** The time per command of the busiest host, in microseconds. */
+  readonly periodUs: number;
+  /** The time for which a command is in flight while others are too, without queues, in milliseconds. */
+  readonly responseMs: number;
 }
 
 /** Predicts a program's performance from its own profile. */
@@ -58,7 +62,7 @@ export function checkedPrediction(
 
 /** Predicts a plan's performance from the loads that it was chosen by. */
 export function predictForest(forest: PlanForest): Forecast {
-  const { searched, path, model } = forest.table;
+  const { searched, path, model, isBatched = false } = forest.table;
   const { base } = searched;
   const placed = placeForest(forest.table, forest);
   const { program, roles } = lowerPlacement(base, placed.placement);
@@ -78,7 +82,16 @@ export function predictForest(forest: PlanForest): Forecast {
     role: forest.shared.bottleneck,
     microseconds: forest.period / 1e6,
   };
-  return forecast({ program, times, path, model, senderOf, machines: forest.machines, host });
+  return forecast({
+    program,
+    times,
+    path,
+    model,
+    senderOf,
+    machines: forest.machines,
+    host,
+    isBatched,
+  });
 }
 
 type RoleTime = Omit<RolePrediction, 'utilization'>;
@@ -92,33 +105,48 @@ interface ForecastInput {
   readonly machines: number;
   /** The busiest host, if it runs several nodes. */
   readonly host?: RoleTime | undefined;
+  readonly isBatched?: boolean;
 }
 
-function forecast({
-  program,
-  times,
-  path,
-  model,
-  senderOf,
-  machines,
-  host,
-}: ForecastInput): Forecast {
-  const busiest = host ?? sortedBy(times, ({ microseconds }) => -microseconds)[0];
-  const microseconds = busiest?.microseconds ?? 0;
-  const timeOfRole = new Map(times.map((each) => [each.role, each.microseconds]));
-  const lookups = { timeOf: (role: string) => timeOfRole.get(role) ?? 0, senderOf };
-  const latency = path === null ? null : pathCost(program, path, model, lookups);
+function forecast(input: ForecastInput): Forecast {
+  const { times, model, machines, host } = input;
+  const gateway = { role: 'gateway', microseconds: gatewayTimeOf(model) };
+  const busiest =
+    host ??
+    at(
+      sortedBy([...times, gateway], ({ microseconds }) => -microseconds),
+      0,
+    );
+  const { latencyMs, responseMs } = delaysOf(input);
+  const { clients = Infinity } = model.load ?? {};
+  const microseconds = busiest.microseconds + (1000 * responseMs) / clients;
   return {
     prediction: {
       throughput: microseconds === 0 ? 0 : 1e6 / microseconds,
-      ...(latency === null ? {} : { latencyMs: latency.latencyMs }),
+      ...(latencyMs !== null && { latencyMs }),
       dollarsPerHour: machines * model.dollarsPerMachineHour,
-      bottleneck: busiest?.role ?? '',
+      bottleneck: busiest.role,
     },
     machines,
     roles: times.map((each) => ({
       ...each,
       utilization: microseconds === 0 ? 0 : each.microseconds / microseconds,
     })),
+    periodUs: busiest.microseconds,
+    responseMs,
   };
+}
+
+/** The latency is null if no command is answered. */
+function delaysOf({ program, times, path, model, senderOf, host, isBatched }: ForecastInput) {
+  if (path === null) return { latencyMs: null, responseMs: 0 };
+  const timeOfRole = new Map(times.map((each) => [each.role, each.microseconds]));
+  const lookups = { timeOf: (role: string) => timeOfRole.get(role) ?? 0, senderOf };
+  const pathMs = pathCost(program, path, model, lookups).latencyMs;
+  const roundTripMs = 2 * model.latency.hopMs;
+  // A gateway on a host of its own adds a hop in each direction.
+  const relayMs = model.load?.via === 'http' && host === undefined ? roundTripMs : 0;
+  const latencyMs = pathMs + relayMs + gatewayTimeOf(model) / 1000;
+  // A batch waits for the log's round of the one before it, which has no hop of a client.
+  return { latencyMs, responseMs: latencyMs + (isBatched ? pathMs - roundTripMs : 0) };
 }

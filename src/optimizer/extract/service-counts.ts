@@ -6,7 +6,7 @@
  * one gets its own cheapest numbers. Its groups come before its batchers in the list of counts.
  */
 
-import { at, defined } from '../../base/assert.ts';
+import { defined } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
 import { memoized } from '../../base/memoized.ts';
 import { withParameters } from '../../language/ir/constant.ts';
@@ -40,9 +40,7 @@ function cheapestValue(
   // For any number of groups, each gets the cheapest number of batchers.
   const machinesOf = (role: RoleTable, within: number): number => {
     const own = all.find((each) => each !== count && each.role === role.role);
-    const best = own
-      ? cheapestValue([role], own, within, [])
-      : bestOfRole(role, within, 1)[0]?.cost;
+    const best = own ? cheapestValue([role], own, within, []) : bestOfRole(role, within)?.cost;
     return best?.machines ?? Infinity;
   };
   const machinesAt = (value: number, within: number): number =>
@@ -66,7 +64,8 @@ function cheapestValue(
 /** Returns the periods at which some component or count of the table needs another process. */
 export function breakpointsOf(table: PlanTable, machinesMax: number): readonly number[] {
   const copiesOf = (role: RoleTable, count: Count): readonly RoleTable[] => {
-    const perCopy = at(bestOfRole(role, Infinity, 1), 0).cost.machines / count.min;
+    const perCopy =
+      defined(bestOfRole(role, Infinity), 'a role has a plan').cost.machines / count.min;
     const most = Math.floor(Math.min(processesMax, Math.max(count.min, machinesMax / perCopy)));
     const values = Array.from({ length: most - count.min + 1 }, (_, index) => count.min + index);
     return values.map((value) => scaled(role, count, value));
@@ -104,7 +103,8 @@ function isCounted({ searched }: PlanTable, { role }: RoleTable, count: Count): 
 
 const scaledRoles = memoized((_: RoleTable) => new Map<string, RoleTable>());
 
-function scaled(role: RoleTable, { parameter, min, shareOf }: Count, value: number): RoleTable {
+function scaled(role: RoleTable, count: Count, value: number): RoleTable {
+  const { parameter, min, shareOf, role: counted } = count;
   if (value === min) return role;
   const known = scaledRoles(role);
   const key = `${parameter} ${value}`;
@@ -114,12 +114,14 @@ function scaled(role: RoleTable, { parameter, min, shareOf }: Count, value: numb
       id,
       nodes: nodes.map((node) => {
         if (node.kind === 'cut') return node;
-        const picoseconds = Math.round(node.picoseconds * share);
+        const picoseconds = Math.round(node.fixed + (node.picoseconds - node.fixed) * share);
         const messages = node.messages * share;
         return { ...node, picoseconds, messages, machines: (node.machines / min) * value };
       }),
     }));
-    known.set(key, { ...role, classes });
+    // Further batchers are worth having only if clients use them.
+    const followerShare = counted === null ? (role.followerShare ?? 1) : 1;
+    known.set(key, { ...role, classes, followerShare });
   }
   return defined(known.get(key), 'it was just added');
 }

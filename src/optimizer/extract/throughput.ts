@@ -6,9 +6,11 @@
  * optimum. Plans with shared hosts compete too, but those are packed greedily.
  */
 
+import { memoized } from '../../base/memoized.ts';
 import { compareNumbers, sorted, sortedBy } from '../../base/order.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
 import { cheapestForest, type PlanForest } from './cheapest-plan.ts';
+import { gatewayTimeOf } from './cost-model.ts';
 import type { PlanTable } from './plan-table.ts';
 import { breakpointsOf, cheapestCounts, withCounts } from './service-counts.ts';
 import { cheapestShared, sharedPeriods } from './shared-hosts.ts';
@@ -26,12 +28,39 @@ export function cheapestOfEach(
   tables: readonly PlanTable[],
   period: number,
 ): readonly PlanForest[] {
-  const apart = tables.flatMap((table) => {
-    const counts = cheapestCounts(table, period);
-    return (counts && cheapestForest(withCounts(table, counts), period)) ?? [];
-  });
-  const shared = tables.flatMap((table) => cheapestShared(table, period) ?? []);
+  const apart = tables.flatMap((table) => cheapestApartOf(table)(period) ?? []);
+  const shared = tables.flatMap((table) => cheapestSharedOf(table)(period) ?? []);
   return sortedBy([...apart, ...shared], ({ machines }) => machines);
+}
+
+type PlanByPeriod = (period: number) => PlanForest | null;
+
+const cheapestApartOf = memoized((table: PlanTable) =>
+  cachedByPeriod((period) => {
+    const counts = cheapestCounts(table, period);
+    return counts && cheapestForest(withCounts(table, counts), period);
+  }),
+);
+
+const cheapestSharedOf = memoized((table: PlanTable) =>
+  cachedByPeriod((period) => cheapestShared(table, period)),
+);
+
+/** The cheapest plan for a period is also the cheapest for any shorter one that it meets. */
+function cachedByPeriod(cheapest: PlanByPeriod): PlanByPeriod {
+  const known: { readonly forest: PlanForest; readonly periodMax: number }[] = [];
+  let tooShort = -1;
+  return (period) => {
+    if (period <= tooShort) return null;
+    const entry = known.find(
+      ({ forest, periodMax }) => forest.period <= period && period <= periodMax,
+    );
+    if (entry !== undefined) return entry.forest;
+    const forest = cheapest(period);
+    if (forest === null) tooShort = period;
+    else known.push({ forest, periodMax: period });
+    return forest;
+  };
 }
 
 /** The cheapest plan at each breakpoint, computed lazily and cached. */
@@ -48,6 +77,7 @@ export function sweep(tables: readonly PlanTable[], machinesMax: number): Sweep 
     tables.flatMap((table) => [
       ...breakpointsOf(table, machinesMax),
       ...sharedPeriods(table, machinesMax),
+      1e6 * gatewayTimeOf(table.model),
     ]),
   );
   const periods = sorted(found, compareNumbers);

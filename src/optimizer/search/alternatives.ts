@@ -5,12 +5,15 @@ import { groupBy } from '../../base/collections.ts';
 import { sortedBy } from '../../base/order.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
 import type { Alternative } from '../../language/plan/document.ts';
+import { maximizesThroughput } from '../../language/plan/wording.ts';
 import { summaryOfForest } from '../extract/build-document.ts';
-import { leavesOfTree, type PlanForest } from '../extract/cheapest-plan.ts';
-import { maximizesThroughput, PICOSECONDS_PER_SECOND } from '../extract/extract.ts';
+import { leavesOfTree } from '../extract/cheapest-plan.ts';
+import { waitOf } from '../extract/concurrency.ts';
+import { type Extracted, PICOSECONDS_PER_SECOND } from '../extract/extract.ts';
+import { originalForest } from '../extract/place.ts';
 import { bestOf } from './bound.ts';
 import type { Expansion } from './expansions.ts';
-import type { Found } from './plan-search.ts';
+import type { CostedBranch, Found } from './plan-search.ts';
 import { refinementKinds, shapeName, shapeOf, tablesOfShape, wordsOf } from './shapes.ts';
 
 const kindSets = [[], ['cuts'], ['partitions'], refinementKinds];
@@ -20,6 +23,9 @@ interface Row {
   readonly alternative: Alternative;
 }
 
+/** Rewrites that gain less than this factor make no shape of their own. */
+const gainMin = 1.02;
+
 /** Returns the alternatives, best first. After an interruption there are none, because the bounds decide nothing. */
 export function* alternativesOf({
   extracted,
@@ -28,31 +34,17 @@ export function* alternativesOf({
 }: Found): TimeSliced<readonly Alternative[]> {
   const found = new Map<string, Row>();
   for (const same of groupBy(branches, ({ labels }) => shapeName(labels)).values()) {
-    const { labels, ideal, expansion: design } = at(same, 0);
-    for (const kinds of ideal === null ? kindSets : [[]]) {
+    const first = at(same, 0);
+    const add = (alternative: Alternative | null): void => {
+      if (alternative === null || found.has(alternative.name)) return;
+      found.set(alternative.name, { design: first.expansion, alternative });
+    };
+    for (const kinds of first.ideal === null ? kindSets : [[]]) {
       const isInterrupted = yield;
       if (isInterrupted) return [];
-      const tables = same.flatMap((each) => tablesOfShape(each, [...labels, ...kinds]));
-      const forest = bestOf(tables, extracted);
-      const name = forest && shapeOf(labels, forest);
-      if (forest === null || name === null || found.has(name)) continue;
-      // A plan that has only passes is no alternative.
-      if (kinds.length > 0 && name === shapeName(labels)) continue;
-      const deployment = summaryOfForest(forest);
-      const { throughput, bottleneck } = deployment.predicted;
-      const alternative = {
-        name,
-        throughput,
-        bottleneck,
-        machines: deployment.machines,
-        deployment,
-      };
-      found.set(name, { design, alternative });
+      add(bestOfShape(same, kinds, extracted));
     }
-    const bound = ideal && bestOf([ideal], extracted);
-    if (bound === null || shapeOf(labels, bound) === shapeName(labels)) continue;
-    const name = shapeName([...labels, ...refinementKinds]);
-    found.set(name, { design, alternative: { name, ...figuresOf(bound) } });
+    add(boundOf(first, extracted));
   }
   const own = shapeOf(chosen.labels, extracted.forest);
   const isUseful = ({ design, alternative }: Row): boolean =>
@@ -70,15 +62,40 @@ export function* alternativesOf({
 function subsumes(simpler: Alternative, larger: Alternative): boolean {
   const isPart = wordsOf(simpler.name).every((word) => wordsOf(larger.name).includes(word));
   const isAsGood =
-    simpler.machines <= larger.machines && 1.02 * simpler.throughput >= larger.throughput;
+    simpler.machines <= larger.machines && gainMin * simpler.throughput >= larger.throughput;
   return simpler !== larger && isPart && isAsGood;
 }
 
-function figuresOf({ trees, period, machines }: PlanForest): Omit<Alternative, 'name'> {
+/** Returns the best plan of branches with the same labels, or null if it uses none of the wanted kinds. */
+function bestOfShape(
+  branches: readonly CostedBranch[],
+  kinds: readonly string[],
+  extracted: Extracted,
+): Alternative | null {
+  const { labels } = at(branches, 0);
+  const tables = branches.flatMap((each) => tablesOfShape(each, [...labels, ...kinds]));
+  const forest = bestOf(tables, extracted);
+  if (forest === null) return null;
+  const name = shapeOf(labels, forest);
+  if (kinds.length > 0 && name === shapeName(labels)) return null;
+  const deployment = summaryOfForest(forest);
+  const { throughput, bottleneck } = deployment.predicted;
+  return { name, throughput, bottleneck, machines: deployment.machines, deployment };
+}
+
+/** Returns the bound of a pruned design, or null if no refinement could add to it. */
+function boundOf({ labels, ideal }: CostedBranch, extracted: Extracted): Alternative | null {
+  const bound = ideal && bestOf([ideal], extracted);
+  if (bound === null || shapeOf(labels, bound) === shapeName(labels)) return null;
+  const leaves = bound.trees.flatMap(leavesOfTree);
   const busiest = at(
-    sortedBy(trees.flatMap(leavesOfTree), (each) => -each.period),
+    sortedBy(leaves, ({ period }) => -period),
     0,
   );
-  const bottleneck = busiest.leaf.view.component.role;
-  return { throughput: PICOSECONDS_PER_SECOND / period, bottleneck, machines };
+  return {
+    name: shapeName([...labels, ...refinementKinds]),
+    throughput: PICOSECONDS_PER_SECOND / (bound.period + waitOf(originalForest(bound.table))),
+    bottleneck: busiest.leaf.view.component.role,
+    machines: bound.machines,
+  };
 }

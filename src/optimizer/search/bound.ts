@@ -7,9 +7,12 @@
 
 import { sum } from '../../base/collections.ts';
 import { hasJavaScript } from '../../language/ir/schema.ts';
+import { maximizesThroughput } from '../../language/plan/wording.ts';
 import type { PlanForest } from '../extract/cheapest-plan.ts';
+import { loadedPeriodOf, waitOf } from '../extract/concurrency.ts';
 import { NO_WORK, timeOf, toleranceOf, type Work } from '../extract/cost-model.ts';
-import { type Extracted, maximizesThroughput } from '../extract/extract.ts';
+import type { Extracted } from '../extract/extract.ts';
+import { originalForest } from '../extract/place.ts';
 import { type Leaf, type PlanTable, withEvenPartitions } from '../extract/plan-table.ts';
 import { cheapestPlan, fastestWithin, sweep } from '../extract/throughput.ts';
 import type { Expansion } from './expansions.ts';
@@ -55,12 +58,18 @@ export function mayWin(ideal: PlanTable, uncut: PlanTable, best: Extracted): boo
     return machines <= machinesMax && machines < machinesOf(uncut);
   };
   if (!reached) return needsFewer(periodMax, cap);
-  const { period, machines } = forest;
+  const { machines } = forest;
+  // No cut shortens the wait of the planned clients, so the design has this period left.
+  const period = loadedPeriodOf(forest) - waitOf(originalForest(uncut));
+  // A faster plan on as many machines always wins.
   if (needsFewer(period - 1, machines)) return true;
+  // A smaller plan wins if it reaches the target.
   if (!maximizesThroughput(request)) return needsFewer(periodMax, machines - 1);
-  const margin = 1 + toleranceOf(request.model, request.machinesMax);
+  // A larger plan must gain more than the tolerance, and a smaller one may lose that much.
+  const tolerance = toleranceOf(request.model, request.machinesMax);
+  const slack = loadedPeriodOf(forest) * tolerance;
   const shortest = (table: PlanTable) =>
     fastestWithin(sweep([table], cap), cap)?.period ?? Infinity;
-  const isFaster = shortest(ideal) < Math.min(period / margin, shortest(uncut));
-  return isFaster || needsFewer(period * margin, machines - 1);
+  const isFaster = shortest(ideal) < Math.min(period - slack / (1 + tolerance), shortest(uncut));
+  return isFaster || needsFewer(period + slack, machines - 1);
 }

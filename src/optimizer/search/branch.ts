@@ -183,10 +183,15 @@ async function profileCuts(
   if (intermediate.kind === 'err') return intermediate;
 
   // Observers would keep every input off the fast path, so changed programs inherit the ticks.
-  const { saturated: ticks = {} } = expansion.profile;
+  const { saturated: ticks = {}, reordered = {}, followerShares = {} } = expansion.profile;
   const inheriting = (each: Measured): Measured => ({
     program: each.program,
-    profile: withBusiestMembers(each.program, { ...each.profile, saturated: ticks }, request.model),
+    profile: {
+      ...withBusiestMembers(each.program, each.profile, request.model),
+      saturated: ticks,
+      reordered,
+      followerShares,
+    },
     counts: expansion.counts ?? [],
   });
   return ok({

@@ -8,7 +8,7 @@ import { ok, type Result } from '../../base/result.ts';
 import type { RejectedRewrite } from '../../base/search-record.ts';
 import { commandsByBucket } from '../../engine/sim/profile/bucket-load.ts';
 import { measureWorkload } from '../../engine/sim/profile/measure-workload.ts';
-import type { MeasuredLoad } from '../../engine/sim/profile/profiler.ts';
+import { defaultLoadOptions, type MeasuredLoad } from '../../engine/sim/profile/profiler.ts';
 import { BUCKETS_RULE, type Design } from '../../language/ir/design.ts';
 import type { Keys } from '../../language/ir/partition-key.ts';
 import { isReplicated } from '../../language/ir/schema.ts';
@@ -20,7 +20,7 @@ import { withBusiestMembers } from '../extract/busiest-members.ts';
 import { type Measured, roleLoads } from '../extract/component-load.ts';
 import { batchesInputs, timeOf } from '../extract/cost-model.ts';
 import { batcherCount, groupCount } from '../extract/count.ts';
-import { checkedPrediction } from '../extract/predict.ts';
+import { checkedPrediction, predict } from '../extract/predict.ts';
 import { heaviestShare } from '../extract/skew.ts';
 import {
   type ServiceRule,
@@ -195,7 +195,8 @@ class Expander {
     report(request, 'measure', `${program.name}, ${shapeName(labelsOf({ terms }))}`);
     const saturates = hasTicks(this.#original.profile);
     const hasBursts = batchesInputs(request.model) && services.length > 0;
-    const found = await measureWorkload(program, { ...request, saturates, hasBursts });
+    const cohort = cohortOf(this.#original, request);
+    const found = await measureWorkload(program, { ...request, saturates, hasBursts, cohort });
     // A profile without ticks would seem far cheaper than one with them.
     if (found.kind === 'err' || hasTicks(found.value) !== saturates) {
       return request.signal?.aborted
@@ -229,6 +230,15 @@ class Expander {
 /** Checks whether a program can have buckets. One without a log needs their templates in its text. */
 function canMove({ written, library }: Checked): boolean {
   return library.templates.has('handover') && bucketsOf(written, {}).kind === 'ok';
+}
+
+/** The longest time for which one cohort occupies the original's bottleneck, in microseconds. */
+const cohortUs = 10_000;
+
+/** Clients accept a limited latency, so fewer expensive commands travel together than cheap ones. */
+function cohortOf(original: Measured, { model }: OptimizeRequest): number {
+  const { periodUs } = predict(original, { ...model, load: {} });
+  return Math.min(defaultLoadOptions.cohort, Math.ceil(cohortUs / periodUs));
 }
 
 function hasTicks({ saturated = {} }: MeasuredLoad): boolean {

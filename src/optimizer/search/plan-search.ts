@@ -14,14 +14,16 @@ import { runTimeSliced } from '../../base/time-slice.ts';
 import { isReplicated } from '../../language/ir/schema.ts';
 import { describeRoles } from '../../language/plan/describe.ts';
 import { placeOnMachines } from '../../language/plan/machines.ts';
+import { maximizesThroughput } from '../../language/plan/wording.ts';
 import type { Checked } from '../../language/syntax/load.ts';
 import type { Solver } from '../../proof/smt/solver.ts';
 import type { PlanForest } from '../extract/cheapest-plan.ts';
 import { tablesWithRouteCosts } from '../extract/costly-routes.ts';
 import { Exclusions } from '../extract/exclusions.ts';
-import { type Extracted, maximizesThroughput, PICOSECONDS_PER_SECOND } from '../extract/extract.ts';
+import { type Extracted, PICOSECONDS_PER_SECOND } from '../extract/extract.ts';
 import { type Cluster, extractFitting } from '../extract/on-machines.ts';
 import { type PlanSpace, type PlanTable, spaceWithout } from '../extract/plan-table.ts';
+import { tablesWithReordering } from '../extract/reordering.ts';
 import { cheapestPlan } from '../extract/throughput.ts';
 import { bestOf, idealTable, mayWin } from './bound.ts';
 import {
@@ -41,10 +43,10 @@ import {
   lineageOf,
 } from './expansions.ts';
 import { sampleReplicaCounts } from './replica-counts.ts';
-import { type OptimizeRequest, report, savesMachines } from './request.ts';
+import { type OptimizeRequest, report } from './request.ts';
 import { isKnownWord, noSuchShape, tablesOfShape, wordsOf } from './shapes.ts';
 
-/** A branch with the costs of its plans. It has two tables if routes take time to compute. */
+/** A branch with the costs of its plans. Expensive routes and reordered messages add tables. */
 export interface CostedBranch extends Branch {
   readonly usable: PlanSpace;
   readonly tables: readonly PlanTable[];
@@ -256,13 +258,19 @@ export class PlanSearch {
     if (known?.key === key) return known;
     const usable = spaceWithout(space, (node) => !nodes.has(node));
     const searched = { base: measured.program, space: usable, roots };
-    const costing = tablesWithRouteCosts(searched, measured, expansions.original, request);
+    const costing = tablesWithReordering(measured, request.model, (loads) =>
+      tablesWithRouteCosts(searched, loads, expansions.original, request),
+    );
     const extras = passesOf(normalized).length + Number(space.introduced.routeClients === true);
-    const sharing = mayShareHosts(expansions.original.checked, cluster, request) && {
-      sharedOn: cluster,
-    };
+    const mayShare = mayShareHosts(expansions.original.checked, cluster, request);
     const built = await runTimeSliced(costing, request.signal);
-    const costs = { key, usable, tables: built.map((table) => ({ ...table, extras, ...sharing })) };
+    // Only uncut plans are packed, and the first table has the cheapest of those.
+    const tables = built.map((table, index) => ({
+      ...table,
+      extras,
+      ...(mayShare && index === 0 && { sharedOn: cluster }),
+    }));
+    const costs = { key, usable, tables };
     this.#costs.set(branch, costs);
     return costs;
   }
@@ -306,6 +314,6 @@ export function branchOf({ table }: PlanForest, branches: readonly CostedBranch[
  * primary and its backup are, so they share hosts only if the program does not fit otherwise.
  */
 function mayShareHosts({ written, program }: Checked, cluster: Cluster, request: OptimizeRequest) {
-  if (isReplicated(written)) return request.sharesHosts ?? savesMachines(request);
+  if (isReplicated(written)) return request.sharesHosts ?? true;
   return placeOnMachines(describeRoles(program), cluster).length > (cluster.machines ?? Infinity);
 }

@@ -2,7 +2,7 @@
 
 import type { Source } from '../../base/source.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
-import type { Objective, Zones } from '../../language/plan/document.ts';
+import type { Load, Objective, Zones } from '../../language/plan/document.ts';
 import type { Checked } from '../../language/syntax/load.ts';
 import type { CostModel } from '../extract/cost-model.ts';
 import type { Rule } from '../rewrite/rule.ts';
@@ -25,7 +25,7 @@ export interface OptimizeRequest {
   readonly machinesMax: number | null;
   /** The most hosts on one machine. The default is 1. */
   readonly cores?: number;
-  /** Whether the nodes of a replicated service may share hosts. The default is `savesMachines`. */
+  /** Whether the nodes of a replicated service may share hosts. By default they may. */
   readonly sharesHosts?: boolean;
   /** The target throughput in commands per second. Null means as high as possible. */
   readonly target: number | null;
@@ -33,6 +33,8 @@ export interface OptimizeRequest {
   readonly latencyMs?: number;
   /** With several zones, the plan must survive the loss of any one. */
   readonly zones?: Zones;
+  /** The default is the peak, without HTTP. `clients` needs the highest throughput as the objective. */
+  readonly load?: Load;
   readonly seed: number;
   readonly limits: SearchLimits;
   readonly functions: ExternalFunctions;
@@ -72,13 +74,6 @@ export function hasRequirements({
 
 export function report(request: OptimizeRequest, phase: Phase, text: string): void {
   request.onProgress?.({ kind: 'phase', phase, text });
-}
-
-/** The nodes of a host pause and restart together, so only such a request lets them share one. */
-export function savesMachines(request: Omit<OptimizeRequest, 'source'>): boolean {
-  const { objective, machinesMax, cores } = request;
-  const isLimited = machinesMax !== null || cores !== undefined || hasRequirements(request);
-  return isLimited || objective === 'machines' || objective === 'dollars';
 }
 
 export function allowsFixed({ fixed, routeClients }: Omit<OptimizeRequest, 'source'>): boolean {

@@ -7,7 +7,7 @@ import type { Diagnostic } from '../../base/diagnostic.ts';
 import { BUCKETS_RULE } from '../../language/ir/design.ts';
 import { leavesOfTree, type PlanForest } from '../extract/cheapest-plan.ts';
 import { costModelMessages } from '../extract/messages.ts';
-import type { Cut, Leaf, PlanTable } from '../extract/plan-table.ts';
+import { type Cut, type Leaf, type PlanTable, withOnly } from '../extract/plan-table.ts';
 import type { OptimizeRequest } from './request.ts';
 
 /** The words for the kinds of refinement. */
@@ -67,9 +67,8 @@ function restricted(table: PlanTable, words: readonly string[]): PlanTable {
       ? words.includes('cuts')
       : node.partitioning === null || words.includes('partitions');
   const roles = table.roles.map((role) => {
-    const reachable = role.classes.filter(({ id }) => id === role.root || words.includes('cuts'));
-    const classes = reachable.map(({ id, nodes }) => ({ id, nodes: nodes.filter(isAllowed) }));
+    const classes = role.classes.filter(({ id }) => id === role.root || words.includes('cuts'));
     return { ...role, classes };
   });
-  return { ...table, roles };
+  return withOnly({ ...table, roles }, isAllowed);
 }

@@ -4,6 +4,7 @@
  * The others stand by under a lease, which runs out if the supervisor hangs.
  */
 
+import { fewConnections } from '../../language/plan/machines.ts';
 import type { SocketHandle } from '../wire/sockets.ts';
 import type { Clock } from '../wire/stream.ts';
 
@@ -12,8 +13,6 @@ export const standbyLimits = {
   pingMs: 250,
   renewMs: 2_000,
   leaseMs: 5_000,
-  /** With small requests, so few callers leave a core idle time, because they wait for the log. */
-  fewConnections: 32,
 };
 
 /** `standBy` comes with the socket from which the gateway accepts afterwards. `ping` asks for its room. */
@@ -126,7 +125,7 @@ export class Standby {
   /** A crowded gateway has room again at half the limit, so that the others do not start and stop often. */
   handleConnections(count: number): void {
     const wasCrowded = this.#isCrowded;
-    this.#isCrowded = count > standbyLimits.fewConnections / (wasCrowded ? 2 : 1);
+    this.#isCrowded = count > fewConnections / (wasCrowded ? 2 : 1);
     if (this.#isCrowded !== wasCrowded) this.#reportRoom();
   }
 

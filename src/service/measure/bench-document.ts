@@ -57,6 +57,8 @@ export interface BenchDocument extends Pick<DeploymentOptions, 'batching' | 'dur
   };
 }
 
+const withoutHttp = 'the predictions include HTTP, but these clients bypassed the gateway';
+
 export function benchDocument(
   plan: PlanDocument,
   { trials, share }: CapacityRun,
@@ -94,7 +96,12 @@ export function benchDocument(
     seed,
     original,
     optimized,
-    measured: { cores, share, obstacles, notes },
+    measured: {
+      cores,
+      share,
+      obstacles,
+      notes: [...notes, ...(plan.cost.via ? [withoutHttp] : [])],
+    },
   };
 }
 

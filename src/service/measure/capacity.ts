@@ -53,6 +53,8 @@ export interface CapacitySettings {
   readonly budgetMs: number;
   /** True if latency is measured too: with one client, and at several loads below saturation. */
   readonly measuresLatency: boolean;
+  /** True if the clients are too few to saturate any process, and are meant to be. */
+  readonly isLatencyBound?: boolean;
   /** True if the programs are not compared with each other, so each serves only its own clients. */
   readonly areUnrelated?: boolean;
   /** The folder receives the logs and data of each program in a subfolder of its name. */
@@ -94,7 +96,7 @@ export interface Trial {
   history: HistoryVerdict | null;
 }
 
-export interface CapacityRun {
+export interface CapacityRun extends Pick<CapacitySettings, 'isLatencyBound'> {
   /** The fraction of a core that each process had. */
   readonly share: number;
   /** One entry per program, in the given order. */
@@ -119,7 +121,7 @@ export async function measureCapacity(
   } finally {
     await Promise.all(run.systems.map(stopSystem));
   }
-  return { share: run.share, trials: run.trials };
+  return { share: run.share, trials: run.trials, isLatencyBound: settings.isLatencyBound ?? false };
 }
 
 /** After about this many commands, V8 has optimized all code, including that of checkpoints. */

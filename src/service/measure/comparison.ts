@@ -72,7 +72,8 @@ const nouns: BothSides<string> = { original: 'the original', optimized: 'the pla
  * Compares the complete rounds of a run of the original and the plan, in that order, on a machine
  * with `cores` cores. Returns null if no round is complete.
  */
-export function compare({ trials, share }: CapacityRun, cores: number): Comparison | null {
+export function compare(run: CapacityRun, cores: number): Comparison | null {
+  const { trials, share, isLatencyBound = false } = run;
   const rounds = Math.min(...trials.map(({ windows }) => windows.length));
   if (rounds === 0) return null;
   const complete = (trial: Trial): Trial => ({ ...trial, windows: trial.windows.slice(0, rounds) });
@@ -83,7 +84,9 @@ export function compare({ trials, share }: CapacityRun, cores: number): Comparis
   const { mean, interval } = estimateRatio(
     optimized.rounds.map((each, round) => each.throughput / at(original.rounds, round).throughput),
   );
-  const found = sideNames.map((side) => observationsOf(side, both[side], sides[side], cores));
+  const found = sideNames.map((side) =>
+    observationsOf(side, both[side], sides[side], { cores, isLatencyBound }),
+  );
   const disturbances = found.flatMap(({ obstacles }) => obstacles);
   const verdict = disturbances.length > 0 ? 'inconclusive' : verdictOf(interval);
   const whyUnclear =
@@ -117,7 +120,7 @@ function observationsOf(
   side: Side,
   { cold, windows }: Trial,
   { saturation }: Measured,
-  cores: number,
+  { cores, isLatencyBound }: { readonly cores: number; readonly isLatencyBound: boolean },
 ): Pick<Comparison, 'obstacles' | 'notes'> {
   const obstacles: string[] = [];
   const notes: string[] = [];
@@ -125,6 +128,10 @@ function observationsOf(
   const typical = (of: (window: WindowMetrics) => number): number => median(windows.map(of));
   if (windows.some(({ commands }) => commands === 0)) {
     obstacles.push(`${name} answered no command in a round; use a longer --duration`);
+  } else if (isLatencyBound) {
+    const isCrowded = typical(({ machineCores }) => machineCores) > machineUsageMax * cores;
+    if (isCrowded)
+      notes.push(`${name} used all ${cores} cores, so it would be faster on a cluster`);
   } else if (saturation < saturationMin) {
     const used = `the busiest process of ${name} used only ${Math.round(saturation * 100)} % of its share`;
     // The cores that the side would use if its busiest process had its whole share.

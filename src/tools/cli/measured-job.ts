@@ -10,7 +10,6 @@ import { err, ok, type Result } from '../../base/result.ts';
 import type { Program } from '../../language/ir/program.ts';
 import type { MeasuredPlan, PlanDocument } from '../../language/plan/document.ts';
 import { isChanged, isWithinLimit, originalFits } from '../../language/plan/wording.ts';
-import { savesMachines } from '../../optimizer/search/request.ts';
 import { historyText } from '../../service/measure/bench-document.ts';
 import {
   type CapacityRun,
@@ -129,10 +128,8 @@ async function candidatesOf(
   const candidates = isChanged(first.document) ? [first] : [];
   // A plan whose gain is within the model's error is a candidate too.
   const model = { ...job.model, tolerance: 0 };
-  // The limits below only select a point of the front, so they must not let nodes share hosts.
-  const sharesHosts = savesMachines(job);
   for (const machinesMax of otherSizes(first.document, plansMax - candidates.length)) {
-    const other = await runJob(context, text, { ...job, model, sharesHosts, machinesMax });
+    const other = await runJob(context, text, { ...job, model, machinesMax });
     if (other.kind === 'err') return other;
     const { document, interrupted } = other.value;
     if (interrupted !== null) return ok([...candidates, other.value]);

@@ -49,6 +49,7 @@ type CommandMessages = {
   readonly CF0040: { readonly format: string };
   readonly CF0041: { readonly flag: string; readonly format: string };
   readonly CF0044: { readonly flag: string };
+  readonly CF0097: { readonly flag: string };
   readonly CF0045: { readonly cause: string; readonly folder: string };
   readonly CF0046: { readonly cause: string; readonly folder: string };
   readonly CF0042: { readonly file: string };
@@ -282,8 +283,16 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
     title: 'an objective that cannot be measured',
     remedy: 'Leave out `--measure`, and measure the plan with `optimize bench`.',
     render: ({ flag }) => ({
-      message: `--measure chooses the plan with the highest throughput, so it cannot be used with ${flag}`,
+      message: `--measure chooses the plan with the highest peak throughput, so it cannot be used with ${flag}`,
       help: ['leave out one of the two, and measure the plan with `optimize bench`'],
+    }),
+  },
+  CF0097: {
+    title: 'two descriptions of the load',
+    remedy: 'Give either `--clients`, or the other objective or requirement.',
+    render: ({ flag }) => ({
+      message: `--clients asks for the highest throughput at that concurrency, so it cannot be used with ${flag}`,
+      help: ['leave out one of the two'],
     }),
   },
   CF0045: {

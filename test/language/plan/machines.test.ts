@@ -8,6 +8,7 @@ import {
   fewestMachines,
   findMisplaced,
   hostsOf,
+  type NodeCost,
   nodeCount,
   placeOnMachines,
   type RoleSize,
@@ -92,7 +93,7 @@ test('shared hosts keep members apart, and report their busiest, for random plan
     const costOf = (name: string): number => costs.get(name) ?? 0;
     const hardware = { cores: upTo(3), spares, zones: upTo(4) };
     const count = fewestMachines(roles, spares) + prng.below(4);
-    const { placement, cost } = shareHosts(roles, hardware, count, costOf);
+    const { placement, cost } = shareHosts(roles, hardware, count, (node) => costOf(node.role));
     expect(placement.length).toBeLessThanOrEqual(count);
     expect(findMisplaced(placement, roles, hardware)).toBeNull();
     const loads = hostsOf(placement).map((nodes) => sum(nodes.map(roleOfNode).map(costOf)));
@@ -106,13 +107,22 @@ test('three groups on three hosts have equal loads, and their first proposers ap
   expect(machinesOfMember(placement, 'proposer', 0)).toEqual([0, 1, 2]);
 });
 
+test('a standby joins a light host, and leaves the busy ones alone', () => {
+  const costOf: NodeCost = ({ role, member }) => {
+    if (role === 'proposer') return member === 0 ? 10 : 1;
+    return role === 'store' ? 10 : 2;
+  };
+  const { cost } = shareHosts(paxos(1, 2), { cores: 1, spares }, 7, costOf);
+  expect(cost).toBe(10);
+});
+
 test('the first batcher shares a host with the first proposer', () => {
   const costs = new Map([
     ['store', 8],
     ['proposer', 4],
     ['batcher', 2],
   ]);
-  const costOf = (name: string): number => costs.get(name) ?? 1;
+  const costOf: NodeCost = (node) => costs.get(node.role) ?? 1;
   const { placement } = shareHosts(paxos(1, 2), { cores: 1, spares }, 3, costOf);
   expect(machinesOfMember(placement, 'batcher', 0)).toEqual(
     machinesOfMember(placement, 'proposer', 0),

@@ -46,16 +46,10 @@ for (const cyclic of [false, true]) {
     fc.assert(
       fc.property(roleTables({ cyclic }), fc.integer({ min: 1, max: 12 }), (role, micros) => {
         const period = micros * microsecond;
-        const choices = bestOfRole(role, period, 2);
-        const [best, second] = bestByEnumeration(role, period);
-        expect(choices.map(({ tree }) => rankOf(tree)).slice(0, 1)).toEqual(
-          best === undefined ? [] : [rankOf(best)],
-        );
+        const choice = bestOfRole(role, period);
+        const [best] = bestByEnumeration(role, period);
+        expect(choice && rankOf(choice.tree)).toEqual(best && rankOf(best));
         if (best !== undefined) found += 1;
-        // In a cyclic space the second choice may use a class below itself, which enumeration
-        // omits.
-        if (cyclic || second === undefined) return;
-        expect(choices.map(({ tree }) => rankOf(tree))[1]).toEqual(rankOf(second));
       }),
       { seed: 7, numRuns: cyclic ? 60 : 150 },
     );
@@ -98,7 +92,7 @@ test('ties are broken by name, regardless of the order of the e-nodes', () => {
     ['a', 'b', 'c'],
     ['c', 'b', 'a'],
   ]) {
-    const [choice] = bestOfRole(named(names), 4 * microsecond, 1);
+    const choice = bestOfRole(named(names), 4 * microsecond);
     expect(choice?.cost.keys).toEqual(['a']);
   }
 });

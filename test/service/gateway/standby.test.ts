@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
 import { at } from '../../../src/base/assert.ts';
+import { fewConnections } from '../../../src/language/plan/machines.ts';
 import { Acceptors, Standby, standbyLimits } from '../../../src/service/gateway/standby.ts';
 import { TestClock } from '../runtime/support/memory-network.ts';
 
-const { pingMs, leaseMs, fewConnections } = standbyLimits;
+const { pingMs, leaseMs } = standbyLimits;
 
 /** Three gateways and their supervisor. Messages arrive at once, unless their receiver hangs. */
 function deployment() {

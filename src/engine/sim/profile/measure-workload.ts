@@ -24,6 +24,7 @@ interface MeasureOptions {
   readonly signal?: AbortSignal;
   readonly saturates?: boolean;
   readonly hasBursts?: boolean;
+  readonly cohort?: number;
 }
 
 /**
@@ -52,7 +53,14 @@ export const measuredRoleClausesMax = 5_000;
  */
 export async function measureWorkload(
   program: Program,
-  { seed, functions, signal, saturates = false, hasBursts = false }: MeasureOptions,
+  {
+    seed,
+    functions,
+    signal,
+    saturates = false,
+    hasBursts = false,
+    cohort = defaultLoadOptions.cohort,
+  }: MeasureOptions,
 ): Promise<Result<MeasuredLoad, readonly Diagnostic[]>> {
   const { name, roles, workload } = program;
   if (workload === null) return err([planMessages.report('PL0001', undefined, { program: name })]);
@@ -68,6 +76,7 @@ export async function measureWorkload(
     functions,
     saturates,
     hasBursts,
+    cohort,
   };
   if (isTooLong) return ok(nominalLoad(program, options.commands));
   const profile = await runTimeSliced(measureLoadTimeSliced(program, options), signal);

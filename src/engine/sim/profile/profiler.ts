@@ -51,6 +51,11 @@ export interface LoadOptions {
    * Whether to add the counts of a saturated run, for which every role is compiled a second time.
    */
   readonly saturates: boolean;
+  /**
+   * The commands that travel together in that run. Some thousand requests are in flight, spread over the
+   * few processes on their path. More partitions thus get smaller batches, and not fewer.
+   */
+  readonly cohort: number;
   /** Whether many clients send at once, so that batchers have something to batch. */
   readonly hasBursts: boolean;
   readonly limits: LoadLimits;
@@ -87,6 +92,7 @@ export const defaultLoadOptions: LoadOptions = {
   // The rate of the systems that the cost model is fitted to.
   nominalRate: 50_000,
   saturates: false,
+  cohort: 1024,
   hasBursts: false,
   limits: { messagesMax: 100_000, timersMax: 2_000, workMax: 5_000_000 },
 };
@@ -133,13 +139,13 @@ export function* measureLoadTimeSliced(
   if (run.fault !== null) return err(run.fault);
   const isInterrupted = yield;
   const isUsable = saturates && answered === issued && !isInterrupted;
-  const saturated = isUsable ? yield* saturatedCounts(deployment, run, options) : null;
+  const tickCounts = isUsable ? yield* saturatedCounts(deployment, run, options) : {};
   return ok({
     commands: issued,
     answered,
     ...run.counter.members(issued),
     keys: run.counter.keys(),
-    ...(saturated === null ? {} : { saturated }),
+    ...tickCounts,
     path: mostFrequent(hasBursts ? pathsOfWarmup : run.paths),
     brokenDependencies: run.brokenDependencies.map(describeBrokenDependency),
     commandsLeftOut: options.commands - issued,
@@ -149,24 +155,21 @@ export function* measureLoadTimeSliced(
 
 /** Enough for the cost of a batch to be a small part of that of its commands. */
 const clientsPerBurst = 300;
-/** The clients of a saturated run. They fill the runtime's batches, also at two batchers. */
-const saturatingClients = { flat: 1024, batched: 2048 };
 /** The work of a saturated run, in multiples of `workMax`. It limits the clients of a costly program. */
 const saturatedWorkFactor = 4;
 
 function* saturatedCounts(
   { program, clients: few }: Deployment,
   run: LoadRun,
-  { functions, hasBursts, limits: { workMax } }: LoadOptions,
+  { functions, cohort, limits: { workMax } }: LoadOptions,
 ): ReturnType<typeof countTicks> {
   const read = new Set(program.roles.flatMap(({ clauses }) => clauses.flatMap(namesReadBy)));
   // The work of a program that lists its clients depends on their number.
   const isFixed = program.roles.some(
     ({ name, external, size }) => external && (size !== null || read.has(name)),
   );
-  const enough = hasBursts ? saturatingClients.batched : saturatingClients.flat;
   const affordable = Math.ceil((saturatedWorkFactor * workMax) / run.workPerCommand);
-  const many = run.isOverBudget ? Math.min(enough, affordable) : enough;
+  const many = run.isOverBudget ? Math.min(cohort, affordable) : cohort;
   const limits = { ...defaultExecLimits, onFault: 'skip' } as const;
   const clients = isFixed ? few : many;
   const options = { clients, functions, measure: false, countsBlocks: true, limits };

@@ -10,10 +10,15 @@ import { groupBy, sum } from '../../../base/collections.ts';
 import { sortedBy } from '../../../base/order.ts';
 import type { Prng } from '../../../base/prng.ts';
 import type { TimeSliced } from '../../../base/time-slice.ts';
-import type { TickCounts } from '../../../language/plan/load-profile.ts';
+import {
+  type LoadProfile,
+  mapTickCounts,
+  type TickCounts,
+} from '../../../language/plan/load-profile.ts';
 import { CompiledEvaluator } from '../../exec/evaluator.ts';
 import { defaultBatchMax, ownPerInput } from '../../exec/node-code.ts';
 import type { NodeInput, NodeState, Outgoing } from '../../exec/node-state.ts';
+import { sizeOfFact } from '../../exec/value.ts';
 import type { Deployment, Process } from '../deployment.ts';
 import { EventQueue } from '../event-queue.ts';
 import { type Command, drawCommand } from '../workload.ts';
@@ -32,54 +37,79 @@ export interface Started {
 const waitsMax = 500;
 
 /**
- * Returns the counts of each role's busiest process. Each client sends two commands, and the second
- * is counted. The result is empty if the run faults or answers none.
+ * Returns the counts of each role's busiest process. Each client sends three commands. The first warms
+ * up, and the messages of the third overtake each other. The counts are empty if the run faults or
+ * answers none.
  */
-export function* countTicks(
-  deployment: Deployment,
-  started: Started,
-): TimeSliced<Readonly<Record<string, TickCounts>>> {
+export function* countTicks(deployment: Deployment, started: Started): TimeSliced<SaturatedCounts> {
   const run = new SaturatedRun(deployment, started);
   yield* run.serveAllClients();
-  const before = run.nodes.map(totalsOf);
+  const saturated = yield* countRound(run);
+  run.reorders = true;
+  return { saturated, reordered: yield* countRound(run) };
+}
+
+export type SaturatedCounts = Required<Pick<LoadProfile, 'saturated' | 'reordered'>>;
+
+function* countRound(run: SaturatedRun): TimeSliced<Readonly<Record<string, TickCounts>>> {
+  const before = run.nodes.map(({ evaluator }) => evaluator.counts);
+  for (const node of run.nodes) node.round = newRound();
   const commands = yield* run.serveAllClients();
   if (commands === 0) return {};
-  const counts = run.nodes.map((node, index) => {
-    const [old, now] = [at(before, index), totalsOf(node)];
-    const growth = (of: keyof TickCounts): number => (now[of] - old[of]) / commands;
-    return {
-      role: node.process.role,
-      blocks: growth('blocks'),
-      fullTicks: growth('fullTicks'),
-      records: growth('records'),
-      batches: growth('batches'),
-      flushes: growth('flushes'),
+  const counts = run.nodes.map(({ process, evaluator, round }, index) => {
+    const { senders, receivers, records, recordBytes } = round;
+    const totals: TickCounts = {
+      blocks: evaluator.counts.blocks - at(before, index).blocks,
+      fullTicks: evaluator.counts.fullTicks - at(before, index).fullTicks,
+      records,
+      recordBytes,
+      // A saturated process takes all that waits for it at once, from whichever phase of the protocol.
+      batches: Number(senders.size > 0),
+      flushes: Number(records > 0),
+      sockets: senders.size + receivers.size,
     };
+    return { role: process.role, ticks: mapTickCounts((name) => totals[name] / commands) };
   });
   const busiest = [...groupBy(counts, ({ role }) => role).values()].map((members) =>
     at(
-      sortedBy(members, (each) => -each.blocks),
+      sortedBy(members, ({ ticks }) => -ticks.blocks),
       0,
     ),
   );
-  return Object.fromEntries(busiest.map(({ role, ...ticks }) => [role, ticks]));
+  return Object.fromEntries(busiest.map(({ role, ticks }) => [role, ticks]));
 }
 
 interface RunningNode {
   readonly process: Process;
   readonly evaluator: CompiledEvaluator;
   readonly inbox: NodeInput[];
-  records: number;
-  batches: number;
-  flushes: number;
+  round: Round;
 }
 
-function totalsOf({ evaluator, records, batches, flushes }: RunningNode): TickCounts {
-  return { ...evaluator.counts, records, batches, flushes };
+/** What a process has done since the clients last sent their commands. */
+interface Round {
+  /** The other processes that it has heard from, and sent to. */
+  readonly senders: Set<number>;
+  readonly receivers: Set<number>;
+  records: number;
+  recordBytes: number;
+}
+
+function newRound(): Round {
+  return { senders: new Set(), receivers: new Set(), records: 0, recordBytes: 0 };
+}
+
+/** All clients count as one process, because they share few connections. */
+const clientProcess = -1;
+
+/** Returns the inputs as they arrive if two partitions have each sent every second one. */
+function fromTwoPartitions(inputs: readonly NodeInput[]): readonly NodeInput[] {
+  return [1, 0].flatMap((parity) => inputs.filter((_, index) => index % 2 === parity));
 }
 
 class SaturatedRun {
   readonly nodes: readonly RunningNode[];
+  reorders = false;
   readonly #deployment: Deployment;
   readonly #started: Started;
   readonly #timers = new EventQueue();
@@ -97,7 +127,7 @@ class SaturatedRun {
       for (const [timer, { periodMs }] of code.timers) {
         this.#timers.after(1000 * periodMs, { kind: 'timer', process: index, epoch: 0, timer });
       }
-      return { process, evaluator, inbox: [], records: 0, batches: 0, flushes: 0 };
+      return { process, evaluator, inbox: [], round: newRound() };
     });
   }
 
@@ -124,20 +154,24 @@ class SaturatedRun {
     if (command === null) return;
     this.#pending.set(client, command);
     const destination = command.member ?? member % command.members;
-    this.#post({ channel: command.channel, destination, fact: command.fact }, 0);
+    this.#post({ channel: command.channel, destination, fact: command.fact }, null);
   }
 
   #evaluate(node: RunningNode): void {
-    const { evaluator, inbox, process } = node;
-    const batch = inbox.splice(0, defaultBatchMax);
+    const { evaluator, inbox, round, process } = node;
+    const waiting = inbox.splice(0);
+    const isFromPeer = [...round.senders].some((sender) => sender !== clientProcess);
+    const batch = this.reorders && isFromPeer ? fromTwoPartitions(waiting) : waiting;
     const { ticks, fault, own } = evaluator.evaluate(batch, ownPerInput * defaultBatchMax);
     this.#hasFaulted ||= fault !== null;
     inbox.push(...(own?.left ?? []));
-    node.batches += 1;
-    if (ticks.some(({ changes }) => changes !== null)) node.flushes += 1;
-    for (const { outbox, changes } of ticks) {
-      node.records += sum((changes ?? []).map((each) => each.added.length + each.removed.length));
-      for (const message of outbox) this.#post(message, process.group);
+    const changes = ticks.flatMap((tick) => tick.changes ?? []);
+    const records = changes.flatMap(({ added, removed }) => [...added, ...removed]);
+    round.records += records.length;
+    round.recordBytes += sum(records.map(sizeOfFact));
+    for (const message of ticks.flatMap(({ outbox }) => outbox)) {
+      const receiver = this.#post(message, process);
+      if (receiver !== process.index) round.receivers.add(receiver);
     }
     for (const { site, fact } of evaluator.newlyArmed()) {
       const expiry = { kind: 'expiry', process: process.index, epoch: 0, site, fact } as const;
@@ -145,13 +179,19 @@ class SaturatedRun {
     }
   }
 
-  #post({ channel, destination, fact }: Omit<Outgoing, 'clause'>, group: number): void {
-    const receiver = this.#deployment.router(channel)(destination, fact, group);
+  /** Delivers a message of a process, or of a client if `from` is null. Returns its receiver. */
+  #post({ channel, destination, fact }: Omit<Outgoing, 'clause'>, from: Process | null): number {
+    const receiver = this.#deployment.router(channel)(destination, fact, from?.group ?? 0);
     if (typeof receiver !== 'number') this.#hasFaulted = true;
-    else if (receiver >= 0) at(this.nodes, receiver).inbox.push({ kind: 'message', channel, fact });
-    else if (this.#pending.get(destination)?.isAnswer(channel, fact)) {
+    else if (receiver >= 0) {
+      const { inbox, round } = at(this.nodes, receiver);
+      inbox.push({ kind: 'message', channel, fact });
+      if (receiver !== from?.index) round.senders.add(from?.index ?? clientProcess);
+      return receiver;
+    } else if (this.#pending.get(destination)?.isAnswer(channel, fact)) {
       this.#pending.delete(destination);
     }
+    return clientProcess;
   }
 
   /** Fires the next timer. Returns false if there is none. */

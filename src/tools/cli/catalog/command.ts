@@ -61,6 +61,7 @@ export const planning: FlagGroup = {
     'cores',
     'zones',
     'zone-delay',
+    'via',
     'route-clients',
     'no-partition',
     'alternative',

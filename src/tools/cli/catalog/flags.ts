@@ -28,6 +28,7 @@ export const flags = {
   cores: { value: '<n>', help: 'the most hosts (processes) on one machine (default: 1)' },
   zones: { value: '<n>', help: 'spread the machines over n zones, and survive the loss of one' },
   'zone-delay': { value: '<ms>', help: 'the one-way delay between zones (default: 1)' },
+  via: { value: '<transport>', help: 'plan for requests that pass through the gateway: http' },
   'route-clients': { help: 'let clients address partitions themselves, without a relay' },
   'no-partition': { help: 'keep each sequential role in one group' },
   model: { value: '<name>', help: 'the cost model: node, dfir, published or a JSON file' },

@@ -29,6 +29,7 @@ export const mainCommands: readonly CommandSpec[] = [
       'cost',
       'machines',
       'target',
+      { name: 'clients', detail: 'to plan for (default: enough to saturate)' },
       'tolerate',
       'set',
       { name: 'out', detail: 'the plan' },
@@ -39,6 +40,7 @@ export const mainCommands: readonly CommandSpec[] = [
     examples: [
       'optimize paxos.ir',
       'optimize paxos.ir --machines 20 --set f=2 --out plan.json',
+      'optimize paxos.ir --clients 16 --via http',
       'optimize seats.ts --tolerate 1 --target 50k',
     ],
     load: async () => {
@@ -80,7 +82,7 @@ export const mainCommands: readonly CommandSpec[] = [
     arguments: planOrProgram,
     everyday: [
       'machines',
-      { name: 'clients', detail: '(default: enough to saturate)' },
+      { name: 'clients', detail: "(default: the plan's, or enough to saturate)" },
       { name: 'duration', detail: '(default: 1.5, or 10 with --peers)' },
       { name: 'repeats', detail: '(default: up to 12)' },
       'engine',
@@ -97,6 +99,7 @@ export const mainCommands: readonly CommandSpec[] = [
         name: 'peers',
         conflicts: [
           'machines',
+          'via',
           'route-clients',
           'no-partition',
           'alternative',

@@ -132,7 +132,7 @@ export const planCommands: readonly CommandSpec[] = [
   {
     name: 'calibrate',
     summary: 'fit the cost model to this machine',
-    description: `Measures three small programs on real processes for about 2 minutes, and writes a
+    description: `Measures seven small programs on real processes for about 6 minutes, and writes a
       cost model of this machine. The machine should be idle.`,
     everyday: [
       { name: 'out', detail: 'the model', default: 'cost-model.json' },

@@ -19,6 +19,7 @@ import { type JobFlags, readJob } from '../options/optimizer.ts';
 import { optimizeReport, planName } from '../report/optimize-report.ts';
 
 export interface OptimizeFlags extends JobFlags {
+  readonly clients?: string;
   readonly out?: string;
   readonly save: boolean;
   readonly verbose: boolean;
@@ -31,7 +32,7 @@ export async function optimizeCommand(
   flags: OptimizeFlags,
 ): Promise<ExitStatus> {
   const { terminal } = context;
-  const job = await readJob(flags);
+  const job = await readJob({ ...flags, plannedClients: flags.clients });
   if (job.kind === 'err') return reportFailure(terminal, job.error, flags.json);
   const text = await readProgramText(file, 'optimize', context.replication);
   if (text.kind === 'err') return reportFailure(terminal, text.error, flags.json);

@@ -2,9 +2,10 @@
  * Validates the flags that configure the optimizer. This module loads the rules and cost models.
  */
 
-import { costModels } from '../../../../cost-models/index.ts';
+import { costModels, nodeModel } from '../../../../cost-models/index.ts';
 import { rules as flatRules, serviceRules } from '../../../../rules/index.ts';
 import { partitionGroups } from '../../../../rules/partition/groups/rule.ts';
+import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { defaultLimits } from '../../../base/limits.ts';
 import { sortedStrings } from '../../../base/order.ts';
 import { err, mapErr, ok, type Result } from '../../../base/result.ts';
@@ -42,6 +43,9 @@ export interface JobFlags {
   readonly latency?: string | undefined;
   readonly zones?: string | undefined;
   readonly zoneDelay?: string | undefined;
+  /** The value of `--clients`, in the commands where it selects a plan. */
+  readonly plannedClients?: string | undefined;
+  readonly via?: string | undefined;
   readonly consistency?: string | undefined;
   readonly set: readonly string[];
   readonly rules?: string;
@@ -82,6 +86,8 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
     target: optional(flags.target, (text) => readRate('--target', text)),
     latencyMs: optional(flags.latency, (text) => readMilliseconds('--latency', text)),
     zones: readZones(flags),
+    clients: optional(flags.plannedClients, (text) => readInteger('--clients', text, 1, 100_000)),
+    via: optional(flags.via, (text) => oneOf('transport', text, ['http'] as const)),
     limitMs: optional(flags.limitMs, (text) => readInteger('--limit-ms', text, 1, 2 ** 31 - 1)),
     functions: await readFunctionsFlag(flags.functions),
   });
@@ -92,11 +98,11 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
   }
   if (parsed.kind === 'err') return err(inputError(...parsed.error));
   const { objective, rules, set, seed, machines, cores, target, limitMs, functions } = parsed.value;
-  const { latencyMs, zones } = parsed.value;
-  if (flags.measure && (objective !== 'throughput' || target !== null)) {
-    const flag = target === null ? `--cost ${objective}` : '--target';
-    return err(inputError(commandMessages.report('CF0044', undefined, { flag })));
-  }
+  const { latencyMs, zones, clients, via } = parsed.value;
+  const conflict = findConflict(flags, objective);
+  if (conflict !== null) return err(inputError(conflict));
+  // The gateway runs on Node, whatever the model describes.
+  const { httpMicroseconds = nodeModel.httpMicroseconds ?? 0 } = model.value;
   return ok({
     objective,
     rules: rules.rules.filter((rule) => flags.consistency !== 'linearizable' || !replicates(rule)),
@@ -111,14 +117,35 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
     target,
     ...(latencyMs !== null && { latencyMs }),
     ...(zones !== null && { zones }),
+    load: { ...(clients !== null && { clients }), ...(via !== null && { via }) },
     ...(flags.alternative !== undefined && { alternative: flags.alternative }),
     limitMs,
     allowUncertified: flags.allowUncertified ?? false,
     routeClients: flags.routeClients ?? false,
     fixed: flags.fixed ?? false,
     functions,
-    model: model.value,
+    model: { ...model.value, httpMicroseconds },
   });
+}
+
+/** `--measure` compares peaks without HTTP, and `--clients` needs the highest throughput as its goal. */
+function findConflict(flags: JobFlags, objective: Objective): Diagnostic | null {
+  const { measure, plannedClients: clients, via, target, latency } = flags;
+  const goal = firstGiven({
+    '--target': target,
+    [`--cost ${objective}`]: objective === 'throughput' ? undefined : objective,
+  });
+  const ofMeasure = goal ?? firstGiven({ '--clients': clients, '--via': via });
+  if (measure && ofMeasure !== undefined)
+    return commandMessages.report('CF0044', undefined, { flag: ofMeasure });
+  const flag = firstGiven({ '--latency': latency }) ?? goal;
+  return clients === undefined || flag === undefined
+    ? null
+    : commandMessages.report('CF0097', undefined, { flag });
+}
+
+function firstGiven(values: Readonly<Record<string, string | undefined>>): string | undefined {
+  return Object.keys(values).find((flag) => values[flag] !== undefined);
 }
 
 function readZones({ zones, zoneDelay }: JobFlags): Parsed<Zones | null> {

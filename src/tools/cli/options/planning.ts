@@ -20,6 +20,7 @@ export function planningWords(flags: PlanFlags | null): readonly { flag: string;
     ...withValue('latency', flags.latency),
     ...withValue('zones', flags.zones),
     ...withValue('zone-delay', flags.zoneDelay),
+    ...withValue('via', flags.via, 'load'),
     ...withValue('cost', flags.cost, 'objective'),
     ...withValue('rules', flags.rules, 'rewrites'),
     ...withValue('alternative', flags.alternative, 'shape'),

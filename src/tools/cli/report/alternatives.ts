@@ -8,7 +8,10 @@ import { fitTable, indented, wrap } from '../terminal/layout.ts';
 
 /** Says in one sentence whether the plan is optimal, and what comes next. */
 export function searchSummary({ search, alternatives = [], cost }: PlanDocument): string {
-  const rank = search.optimal ? 'optimal in the searched space' : 'the best that was found';
+  const { optimal, placementGap: gap } = search;
+  const doubt =
+    gap === undefined ? '' : ` (another placement gains at most ${Math.ceil(100 * gap)} %)`;
+  const rank = optimal ? 'optimal in the searched space' : `the best found${doubt}`;
   if (cost.alternative !== undefined) return `restricted to ${cost.alternative}`;
   const next = alternatives.find(({ deployment }) => deployment !== undefined);
   if (next === undefined) return rank;

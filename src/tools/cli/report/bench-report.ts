@@ -36,7 +36,11 @@ export function benchReport(
   const { columns } = stream;
   const share = `${(100 * measured.share).toFixed(measured.share < 0.1 ? 1 : 0)} % of a core`;
   const rounds = counted(original.measured.rounds.length, 'round');
-  const method = `${rounds}; every process had ${share}, and capacity is scaled to a whole core`;
+  const clients = counted(original.measured.rounds[0]?.clients ?? 0, 'concurrent request');
+  const method =
+    measured.share === 1
+      ? `${rounds} with ${clients}; no process was throttled`
+      : `${rounds}; every process had ${share}, and capacity is scaled to a whole core`;
   const histories = [
     `original: ${historyText(original.history)}`,
     `plan: ${historyText(optimized.history)}`,

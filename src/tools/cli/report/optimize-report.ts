@@ -12,6 +12,7 @@ import { noLog } from '../../../language/ir/design.ts';
 import { type RoleChange, roleChanges } from '../../../language/plan/changes.ts';
 import { commandKey } from '../../../language/plan/describe.ts';
 import type {
+  DeploymentSummary,
   FrontierPoint,
   PlacedMachine,
   PlanDocument,
@@ -27,6 +28,7 @@ import {
   logCondition,
   originalFits,
   relaxationText,
+  sharingText,
   survivalText,
   whyUnchanged,
 } from '../../../language/plan/wording.ts';
@@ -95,9 +97,10 @@ export function optimizeReport(
   const closing = [
     ...limit(unsafeLines(document, stream), 4),
     ...requirementLines(document, columns),
+    ...field('Load', loadTexts(document), columns),
     ...limit(field('Groups', groupTexts(document), columns), 4),
     ...field('Buckets', bucketTexts(document), columns),
-    ...limit(field('Placement', placementTexts(document), columns), 4),
+    ...limit(field('Placement', placementTexts(document, verbose), columns), 4),
     ...limit(field('Replicas', document.replication ?? [], columns), 4),
     ...field('Measured', measuredTexts(document), columns),
     ...field('Rewrites', [rewritesText(document, verbose)], columns),
@@ -227,40 +230,74 @@ function describeRole(
   return { verb, channels: received.map(({ name }) => name), origin };
 }
 
+/** Returns the plan on the fewest machines, unless that is the original or the chosen one. */
+function cheapestOf({ frontier, original, plan }: PlanDocument): DeploymentSummary | null {
+  const cheapest = frontier[0]?.deployment;
+  return cheapest && cheapest.machines < Math.min(original.machines, plan.machines)
+    ? cheapest
+    : null;
+}
+
 function predictionTable(
-  { original, plan }: PlanDocument,
+  document: PlanDocument,
   verbose: boolean,
   columns: number,
 ): readonly string[] {
-  const [before, after] = [original.predicted, plan.predicted];
-  const head = ['', 'original', 'plan', ...(verbose ? ['change'] : [])];
+  const { original, plan } = document;
+  const cheapest = cheapestOf(document);
+  const others = cheapest === null ? [] : [cheapest];
+  const head = [
+    '',
+    'original',
+    'plan',
+    ...(verbose ? ['change'] : []),
+    ...others.map(() => 'cheapest'),
+  ];
   const rows = [[...head, '']];
   const addRow = (
     label: string,
     format: (value: number) => string,
-    [from, to]: readonly (number | undefined)[],
+    figureOf: (deployment: DeploymentSummary) => number | undefined,
     note = '',
   ): void => {
+    const [from, to] = [figureOf(original), figureOf(plan)];
     if (from === undefined || to === undefined) return;
-    rows.push([label, format(from), format(to), ...(verbose ? [percent(from, to)] : []), note]);
+    const change = verbose ? [percent(from, to)] : [];
+    const further = others.map((each) => format(figureOf(each) ?? 0));
+    rows.push([label, format(from), format(to), ...change, ...further, note]);
   };
-  const bottleneck = `bottleneck: ${[...new Set([before.bottleneck, after.bottleneck])].join(' -> ')}`;
-  addRow('throughput', rate, [before.throughput, after.throughput], bottleneck);
-  addRow('latency', milliseconds, [before.latencyMs, after.latencyMs], 'one command, no load');
-  addRow('cost', dollars, [before.dollarsPerHour, after.dollarsPerHour]);
+  const bottlenecks = new Set([original.predicted.bottleneck, plan.predicted.bottleneck]);
+  const bottleneck = `bottleneck: ${[...bottlenecks].join(' -> ')}`;
+  addRow('throughput', rate, ({ predicted }) => predicted.throughput, bottleneck);
+  addRow('latency', milliseconds, ({ predicted }) => predicted.latencyMs, 'one command, no load');
+  addRow('cost', dollars, ({ predicted }) => predicted.dollarsPerHour);
+  if (verbose || cheapest !== null) {
+    const hint = cheapest === null ? '' : `--machines ${cheapest.machines} takes the cheapest`;
+    addRow('machines', grouped, ({ machines }) => machines, hint);
+  }
   if (verbose) {
-    const perMachine = [original, plan].map(({ predicted, machines }) =>
-      machines === 0 ? 0 : predicted.throughput / machines,
-    );
-    addRow('machines', grouped, [original.machines, plan.machines]);
-    addRow('per machine', rate, perMachine);
+    addRow('per machine', rate, ({ predicted, machines }) => predicted.throughput / machines || 0);
   }
   const align = head.map((_, at) => (at === 0 ? 'left' : 'right'));
   const { lines, shown } = fitTable(rows, columns, {
     align: [...align, 'left'],
-    minColumns: head.length,
+    minColumns: head.length - others.length,
   });
   return shown > head.length ? lines : [...lines, ...wrap(bottleneck, columns)];
+}
+
+/** States the load that the figures are for, and from which load on the plan pays. */
+function loadTexts({ cost: { clients, via }, breakEvenClients, plan }: PlanDocument) {
+  const requests = (count: number): string => counted(count, 'concurrent request');
+  const load = clients === undefined ? 'the peak' : requests(clients);
+  const gateway = sharesHosts(plan)
+    ? ' over HTTP'
+    : ' over HTTP, with one more host for the gateway';
+  const own = via === undefined ? load : load + gateway;
+  if (breakEvenClients === undefined) return clients === undefined && !via ? [] : [own];
+  if (breakEvenClients === 1) return [`${own}; the plan is not slower at any load`];
+  const rounded = Number(breakEvenClients.toPrecision(2));
+  return [`${own}; the plan beats the original from about ${requests(rounded)} on`];
 }
 
 function rewritesText({ trace, declined }: PlanDocument, verbose: boolean): string {
@@ -292,16 +329,23 @@ function groupTexts({ plan, logs = [] }: PlanDocument): readonly string[] {
   );
 }
 
+/** A placement on more machines is only summarized without `--verbose`. */
+const machinesListed = 4;
+
 /** Joins the nodes of a host with `+`. */
-function placementTexts(document: PlanDocument): readonly string[] {
+function placementTexts(document: PlanDocument, verbose: boolean): readonly string[] {
   const { plan } = document;
   const placement = (sharesHosts(plan) ? plan.placement : bindingPlacement(document)) ?? [];
   const textOf = (machine: PlacedMachine): string =>
     hostsOf([machine])
       .map((nodes) => nodes.join(' + '))
       .join(', ');
-  if (document.cost.zones === undefined)
+  if (document.cost.zones === undefined) {
+    const sharing = sharingText(document);
+    if (sharing !== null && !verbose && placement.length > machinesListed)
+      return [`${sharing}; --verbose lists them`];
     return placement.map((each) => `machine ${each.machine}: ${textOf(each)}`);
+  }
   return Array.from(
     groupBy(placement, ({ zone }) => zone),
     ([zone, machines]) => `zone ${zone}: ${machines.map(textOf).join('; ')}`,

@@ -72,6 +72,7 @@ export function leafOf({ time, machines, keys, name }: LeafShape): Leaf {
     picoseconds: time * 1e6,
     messages: 0,
     machines,
+    fixed: 0,
     heaviest: 0,
     keyColumns: keys === null ? 0 : 1,
     key: name,

@@ -4,6 +4,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { jsonText } from '../../../../base/json-document.ts';
 import { ok } from '../../../../base/result.ts';
+import type { PlanDocument } from '../../../../language/plan/document.ts';
 import type { Target } from '../../../../service/manage/release.ts';
 import { type BenchDocument, benchDocument } from '../../../../service/measure/bench-document.ts';
 import { type CapacitySettings, measureCapacity } from '../../../../service/measure/capacity.ts';
@@ -30,7 +31,7 @@ import { watchInterrupts } from '../../terminal/interrupt.ts';
 import { Countdown, localHost } from '../../terminal/measurement-host.ts';
 import { ManagedRun } from '../run/managed.ts';
 import { benchDeployed } from './deployed.ts';
-import { type BenchFlags, readBenchFlags } from './options.ts';
+import { type BenchFlags, type BenchOptions, readBenchFlags } from './options.ts';
 
 /** The time of a default run, with the optimizer but without cargo, that ends it within 3 minutes. */
 const defaultBudgetMs = 165_000;
@@ -57,7 +58,8 @@ export async function benchCommand(
     return fail('--credentials and --insecure need --peers', EXIT.input);
   }
   // Each engine has a cost model of its name.
-  const input = await obtainPlan(context, file, flags, options.value.engine);
+  const planning = { ...flags, plannedClients: flags.clients };
+  const input = await obtainPlan(context, file, planning, options.value.engine);
   if (input.kind === 'err') return reportFailure(terminal, input.error, flags.json);
   const { plan, finished, interrupted } = input.value;
   const tooEarly = 'interrupted before anything was measured';
@@ -85,6 +87,7 @@ export async function benchCommand(
   const isDefault = flags.repeats === undefined && flags.duration === undefined;
   const settings = {
     ...options.value,
+    ...plannedLoad(plan.document, options.value),
     budgetMs: isDefault ? defaultBudgetMs - spentMs : Number.POSITIVE_INFINITY,
     deployment: { ...deployment, folder, binaryOf: binaryOf.value },
     launchers: launchersOf(target.value),
@@ -100,6 +103,23 @@ export async function benchCommand(
   } finally {
     interrupt.dispose();
   }
+}
+
+/**
+ * A plan for few clients waits for messages and disks, and saturates no core. A throttle would measure
+ * the CPU time of its small batches instead.
+ */
+function plannedLoad(
+  { cost, original, plan }: PlanDocument,
+  { clients, share }: BenchOptions,
+): Pick<CapacitySettings, 'clients' | 'share' | 'isLatencyBound'> {
+  const planned = cost.clients ?? null;
+  if (planned === null || (clients ?? planned) !== planned) return { clients, share };
+  const isLatencyBound = [original, plan].every(({ predicted: { throughput, latencyMs = 0 } }) => {
+    const inTransit = (throughput * latencyMs) / 1000;
+    return share === null && 2 * inTransit > planned;
+  });
+  return { clients: planned, share: isLatencyBound ? 1 : share, isLatencyBound };
 }
 
 /** The plan starts as it does under `run --folder`. The original is always fixed. */

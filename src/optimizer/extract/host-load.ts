@@ -1,0 +1,82 @@
+/** The time that a node costs its host, which depends on the other nodes there (ADR 49). */
+
+import { at, defined } from '../../base/assert.ts';
+import { sum } from '../../base/collections.ts';
+import { membersOf } from '../../language/ir/size.ts';
+import type { NodeCost, PlacedNode } from '../../language/plan/machines.ts';
+import { leavesOfTree, type PlanForest } from './cheapest-plan.ts';
+import type { CostModel } from './cost-model.ts';
+import type { Leaf } from './plan-table.ts';
+
+/** All times are picoseconds per command. */
+export interface RoleCost {
+  readonly period: number;
+  /** The part of `period` that goes to waking up and to sockets. Messages inside a host need neither. */
+  readonly network: number;
+  /** The load of each further member, as a share of the first one's. */
+  readonly followerShare: number;
+  readonly members: number;
+  /** By role: the share of this role's messages that it exchanges with that one. */
+  readonly neighbours: ReadonlyMap<string, number>;
+}
+
+/** Returns the costs of the roles of a plan without cuts. */
+export function roleCosts({ table, trees }: PlanForest): ReadonlyMap<string, RoleCost> {
+  const costs = trees.flatMap(leavesOfTree).map(({ leaf, period }, index) => {
+    const { role, followerShare = 1 } = at(table.roles, index);
+    const cost: RoleCost = {
+      period,
+      network: Math.min(period, networkTime(leaf, table.model)),
+      followerShare,
+      members: membersOf(table.searched.base, role),
+      neighbours: neighboursOf(leaf),
+    };
+    return [role, cost] as const;
+  });
+  return new Map(costs);
+}
+
+/** Returns the function that prices a node on a host. */
+export function nodeCostOf(costs: ReadonlyMap<string, RoleCost>): NodeCost {
+  const costOf = ({ role }: PlacedNode): RoleCost => defined(costs.get(role), 'a role has a cost');
+  const shareOf = (node: PlacedNode): number =>
+    node.member === 0 ? 1 : costOf(node).followerShare;
+  return (node, host) => {
+    const { period, network, neighbours } = costOf(node);
+    const peers = host.filter(({ role, group }) => role !== node.role && group === node.group);
+    const localShares = peers.map((peer) => {
+      const ofRole = neighbours.get(peer.role) ?? 0;
+      return (ofRole * shareOf(peer)) / activeMembers(costOf(peer));
+    });
+    return shareOf(node) * (period - network * Math.min(1, sum(localShares)));
+  };
+}
+
+/** Returns the load of all members of a role, as a multiple of the first one's. */
+export function activeMembers({ members, followerShare }: RoleCost): number {
+  return 1 + (members - 1) * followerShare;
+}
+
+function networkTime({ load: { work } }: Leaf, { work: costs }: CostModel): number {
+  return 1e6 * (work.batch * costs.batch + work.socket * costs.socket);
+}
+
+function neighboursOf({ view, load }: Leaf): ReadonlyMap<string, number> {
+  const channels = new Map(view.channels.map((channel) => [channel.name, channel]));
+  const flows = [
+    ...load.arrivals.map(({ channel, messages }) => ({
+      role: channels.get(channel)?.from,
+      messages,
+    })),
+    ...view.component.clauses.map(({ id, head }) => ({
+      role: channels.get(head.relation)?.to,
+      messages: load.sent?.[id]?.messages ?? 0,
+    })),
+  ].filter(({ role, messages }) => messages > 0 && role !== view.component.role);
+  const total = sum(flows.map(({ messages }) => messages));
+  const shares = new Map<string, number>();
+  for (const { role = '', messages } of flows) {
+    shares.set(role, (shares.get(role) ?? 0) + messages / total);
+  }
+  return shares;
+}

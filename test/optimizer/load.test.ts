@@ -1,0 +1,71 @@
+/** A plan is for a load, and its hosts are priced by what they run. */
+
+import { expect, test } from 'vitest';
+import { nodeModel } from '../../cost-models/index.ts';
+import { defined } from '../../src/base/assert.ts';
+import { measureWorkload } from '../../src/engine/sim/profile/measure-workload.ts';
+import { type OptimizeOptions, optimize, type PlanDocument } from '../../src/index.ts';
+import { hostsOf } from '../../src/language/plan/machines.ts';
+import { programOf, shippedSource } from '../support/protocols.ts';
+import { soak } from '../support/tiers.ts';
+
+async function planOf(name: string, options: OptimizeOptions = {}): Promise<PlanDocument> {
+  const result = await optimize(shippedSource(name), options);
+  if (result.kind === 'err') throw new Error(result.error.map(({ message }) => message).join('\n'));
+  return result.value.document;
+}
+
+function gainOf({ original, plan }: PlanDocument): number {
+  return plan.predicted.throughput / original.predicted.throughput;
+}
+
+test('the plan for the peak beats the original only above its break-even point', async () => {
+  const { breakEvenClients, shape, plan } = await planOf('voting');
+  const even = defined(breakEvenClients, 'the plan is faster at the peak');
+  const peakPlanWith = (clients: number) =>
+    planOf('voting', { load: { clients }, alternative: defined(shape, 'a shape') });
+  expect(gainOf(await peakPlanWith(8 * even))).toBeGreaterThan(1.2);
+  const few = await planOf('voting', { load: { clients: Math.floor(even / 2) } });
+  expect(few).toMatchObject({ shape: 'direct', cost: { clients: Math.floor(even / 2) } });
+  expect(few.plan.machines).toBeLessThan(plan.machines);
+});
+
+test('one client is served at the reciprocal of the latency', async () => {
+  const { throughput, latencyMs = 0 } = (await planOf('voting', { load: { clients: 1 } })).plan
+    .predicted;
+  expect((throughput * latencyMs) / 1000).toBeCloseTo(1, 1);
+});
+
+test('no rewrite helps behind a single gateway', async () => {
+  const { shape, plan } = await planOf('voting', { load: { via: 'http' } });
+  expect([shape, plan.predicted.bottleneck]).toEqual(['direct', 'gateway']);
+  expect(plan.predicted.throughput).toBeCloseTo(1e6 / (nodeModel.httpMicroseconds ?? 0));
+});
+
+test('sixteen HTTP clients of Paxos get three hosts and no rewrite', soak, async () => {
+  const document = await planOf('paxos', { load: { clients: 16, via: 'http' } });
+  expect(document).toMatchObject({ shape: 'direct', plan: { machines: 3 } });
+});
+
+test('the leaders of Paxos have hosts of their own, and the standbys do not', soak, async () => {
+  const { plan, frontier } = await planOf('paxos');
+  const hostsWith = (pattern: RegExp) =>
+    hostsOf(plan.placement ?? []).filter((nodes) => nodes.some((node) => pattern.test(node)));
+  const groups = plan.groups?.[0]?.count ?? 1;
+  expect(hostsWith(/^proposer.*:0$/).map((nodes) => nodes.length)).toEqual(Array(groups).fill(1));
+  expect(hostsWith(/^proposer.*:1$/).every((nodes) => nodes.length > 1)).toBe(true);
+  expect(frontier[0]?.machines).toBe(3);
+});
+
+test('only the replicas of Paxos pay for reordered messages', soak, async () => {
+  const program = programOf(shippedSource('paxos'));
+  const profile = await measureWorkload(program, { seed: 0, functions: {}, saturates: true });
+  if (profile.kind === 'err') throw new Error('paxos.ir runs');
+  const { saturated = {}, reordered = {} } = profile.value;
+  const slowed = Object.keys(saturated).filter(
+    (role) => (reordered[role]?.fullTicks ?? 0) > (saturated[role]?.fullTicks ?? 0) + 0.5,
+  );
+  expect(slowed).toEqual(['store']);
+  // Partitioned proxy leaders therefore lose even among the plans that may have them.
+  expect((await planOf('paxos', { alternative: 'cuts+partitions' })).shape).toBe('cuts');
+});
