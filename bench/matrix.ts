@@ -8,9 +8,7 @@
  * Each run is saved at once. A second call measures only the runs that the present commit lacks.
  */
 
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defined, invariant } from '../src/base/assert.ts';
@@ -19,14 +17,9 @@ import type { BenchDocument } from '../src/service/measure/bench-document.ts';
 import { currentCommit } from './commit.ts';
 import { type MatrixRun, matrixFile } from './results/data.ts';
 import { type Cell, cells, nextSide } from './results/matrix.ts';
+import { inEmptyFolder, runOptimize } from './run-optimize.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-
-function optimize<Document>(cwd: string, ...args: readonly string[]): Document {
-  const argv = [join(root, 'dist/src/tools/cli/main.js'), ...args, '--json'];
-  const options = { cwd, stdio: 'pipe', maxBuffer: 1 << 28 } as const;
-  return JSON.parse(execFileSync(process.execPath, argv, options).toString());
-}
 
 /** Writes the cell's program into the folder, and returns the arguments that optimize it. */
 function writeProgram({ file, edits = [], flags = [] }: Cell, folder: string): readonly string[] {
@@ -45,7 +38,7 @@ function findRival(chosen: PlanDocument, folder: string, args: readonly string[]
   const bestThroughput = (): number => best?.plan.predicted.throughput ?? 0;
   for (const { name, throughput } of chosen.alternatives ?? []) {
     if (throughput <= bestThroughput()) break;
-    const rival = optimize<PlanDocument>(folder, ...args, '--alternative', name);
+    const rival = runOptimize<PlanDocument>(folder, ...args, '--alternative', name);
     const isFaster = rival.plan.predicted.throughput > bestThroughput();
     if (isFaster && rival.shape !== chosen.shape) best = rival;
   }
@@ -57,12 +50,12 @@ function measure(cell: Cell, commit: string, folder: string): void {
     matrixFile.read().filter((run) => run.cell === cell.name && run.commit === commit);
   if (nextSide(cell, recorded()) === null) return;
   const args = writeProgram(cell, folder);
-  const chosen = optimize<PlanDocument>(folder, ...args);
+  const chosen = runOptimize<PlanDocument>(folder, ...args);
   const plans = { chosen, rival: findRival(chosen, folder, args) };
   for (let side = nextSide(cell, recorded()); side !== null; side = nextSide(cell, recorded())) {
     const plan = plans[side];
     writeFileSync(join(folder, 'plan.json'), JSON.stringify(plan));
-    const { ratio, verdict } = optimize<BenchDocument>(folder, 'bench', 'plan.json');
+    const { ratio, verdict } = runOptimize<BenchDocument>(folder, 'bench', 'plan.json');
     const run = {
       cell: cell.name,
       commit,
@@ -88,11 +81,6 @@ if (unknown !== undefined) {
 } else {
   const commit = currentCommit();
   for (const cell of cells.filter(({ name }) => names.length === 0 || names.includes(name))) {
-    const folder = mkdtempSync(join(tmpdir(), 'compart-matrix-'));
-    try {
-      measure(cell, commit, folder);
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
+    inEmptyFolder((folder) => measure(cell, commit, folder));
   }
 }

@@ -6,28 +6,18 @@
  *     npx tsx bench/record-runs.ts 3 paxos.ir --no-partition
  */
 
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import type { BenchDocument } from '../src/service/measure/bench-document.ts';
 import { currentCommit } from './commit.ts';
 import { type Series, seriesFile } from './results/data.ts';
+import { inEmptyFolder, runOptimize } from './run-optimize.ts';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
 const [runsText = '', ...args] = process.argv.slice(2);
 
 function runOnce(): BenchDocument {
-  const cwd = mkdtempSync(join(tmpdir(), 'compart-'));
-  // The run has its own folder, so that it neither finds nor leaves a saved plan.
   const absolute = args.map((arg) => (existsSync(arg) ? resolve(arg) : arg));
-  const argv = [join(root, 'dist/src/tools/cli/main.js'), 'bench', ...absolute, '--json'];
-  try {
-    return JSON.parse(execFileSync(process.execPath, argv, { cwd, stdio: 'pipe' }).toString());
-  } finally {
-    rmSync(cwd, { recursive: true, force: true });
-  }
+  return inEmptyFolder((folder) => runOptimize(folder, 'bench', ...absolute));
 }
 
 function record(count: number): void {

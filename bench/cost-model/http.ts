@@ -41,6 +41,8 @@ await Lab.run(async (lab) => {
     const { answeredAt } = await loadFor(store, load);
     times.push((1e6 * ((await gatewaySeconds(store)) - before)) / answeredAt.length);
   }
-  const [middle, least, most] = [median(times), Math.min(...times), Math.max(...times)].map(Math.round);
+  const [middle, least, most] = [median(times), Math.min(...times), Math.max(...times)].map(
+    Math.round,
+  );
   console.log(`${middle} µs per request (${least} to ${most} µs in ${rounds} rounds)`);
 });

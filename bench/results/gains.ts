@@ -24,7 +24,6 @@ export const defaultPlans: readonly string[] = [
 ];
 
 export const plansWithFlags: readonly string[] = [
-  'dist/paxos-by-hand.json',
   'paxos.ir --no-partition',
   'test/cases/services/accounts.ir --tolerate 1 --log vr',
   'kvs.ir --machines 8 --route-clients',
@@ -79,7 +78,7 @@ export function gainsTable(): string {
       commit,
     ];
   });
-  return table(['`optimize bench`', 'Processes', 'Predicted', 'Measured', 'Runs', 'Commit'], rows);
+  return table(['`optimize bench`', 'Machines', 'Predicted', 'Measured', 'Runs', 'Commit'], rows);
 }
 
 /** The headline of the README. */
@@ -92,6 +91,6 @@ export function paxosSummary(): string {
       : `the median of ${runs.length} runs, which range from ${times(min)} to ${times(max)}`;
   return [
     `With 16-byte values, the optimized Paxos measured **${times(median)}** the original's capacity, on ${machines[1]}`,
-    `processes instead of ${machines[0]}. That is ${basis}.`,
+    `machines instead of ${machines[0]}. That is ${basis}.`,
   ].join('\n');
 }

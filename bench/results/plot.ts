@@ -42,7 +42,7 @@ function matrixPlot(): string {
   });
   return plotOf(rows, 160, [
     Plot.dot(rows, { y, x: 'rival', symbol: 'times', r: 5, stroke: rivalColor }),
-    legend('× best rival, measured', rivalColor, 500),
+    legend('× next in the ranking, measured', rivalColor, 500),
   ]);
 }
 

@@ -29,23 +29,13 @@ async function observed(): Promise<readonly Observed[]> {
   const found: Observed[] = [];
   for (const name of readdirSync(folder)) {
     const program = load(readFileSync(join(folder, name), 'utf8'));
-    const profile = await measureWorkload(program, {
-      seed: 0,
-      functions: {},
-      saturates: true,
-    });
+    const options = { seed: 0, functions: {}, saturates: true, hasBursts: name === 'packs.ir' };
+    const profile = await measureWorkload(program, options);
     if (profile.kind === 'err' || profile.value.path === null) throw new Error(`${name} runs`);
     const { path } = profile.value;
-    const samples = [...roleLoads({ program, profile: profile.value })].flatMap(
-      ([role, { work }]) =>
-        [1, 25].map((factor) => {
-          const [batches, flushes] = [factor * work.batch, factor * work.flush];
-          const socket = factor * work.socket;
-          const microseconds = timeOf({ ...work, batch: batches, socket, flush: flushes }, truth);
-          const isSaturated = factor === 1;
-          return { role, work, batches, flushes, microseconds, weight: 1, isSaturated };
-        }),
-    );
+    const samples = [...roleLoads({ program, profile: profile.value })].map(([role, { work }]) => {
+      return { role, work, microseconds: timeOf(work, truth) };
+    });
     const latencyMs = 0.05 * path.hops + 2 * path.flushes;
     found.push({ program: name, samples, path, latencyMs });
   }
@@ -75,12 +65,19 @@ const isolated = ['receive', 'send', 'toClient', 'own', 'socket', 'block', 'aggr
 
 test('a microbenchmark varies its unit of work, and the fit can tell all units apart', async () => {
   const samples = (await observed()).flatMap((each) => each.samples);
-  const workOf = (name: string) => defined(samples.find(({ role }) => role === name), name).work;
+  const workOf = (name: string) =>
+    defined(
+      samples.find(({ role }) => role === name),
+      name,
+    ).work;
   for (const term of isolated) {
     expect(workOf(term)[term], term).toBeGreaterThan(3 * workOf('relay')[term]);
   }
   for (const term of ['retainedByte', 'recordByte', 'packedByte'] as const) {
-    expect([workOf('byte')[term], workOf(term).byte / workOf('byte').byte]).toEqual([0, expect.closeTo(1, 1)]);
+    expect([workOf('byte')[term], workOf(term).byte / workOf('byte').byte]).toEqual([
+      0,
+      expect.closeTo(1, 1),
+    ]);
   }
   const { model } = fitModel(await observed(), 'test', 1);
   for (const term of workTerms) expect(model.work[term], term).toBeCloseTo(truth[term], 1);

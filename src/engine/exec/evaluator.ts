@@ -131,6 +131,12 @@ export class CompiledEvaluator implements BatchEvaluator {
     return { fullTicks: this.#fullTicks, blocks: this.#machine.blocks };
   }
 
+  /** Returns the names of the relations that carry at least this many facts. */
+  relationsWith(factsMin: number): readonly string[] {
+    const names = this.code.names.slice(0, this.code.relationCount);
+    return names.filter((_, slot) => this.#machine.carriedCount(slot) >= factsMin);
+  }
+
   /** Continues from the state of a process that has run for a long time. */
   resume(state: NodeState): void {
     this.#machine.load(state);

@@ -35,6 +35,7 @@ const role = z.object({
   partitionKey: texts,
   clauses: texts,
   utilization: amount.exactOptional(),
+  hostUtilization: amount.exactOptional(),
   messages: amount.exactOptional(),
   inputsAtOnce: amount.exactOptional(),
 });

@@ -18,7 +18,10 @@ import type {
 } from './document.ts';
 
 /** The fields of a `PlanRole` that follow from the program alone. */
-export type RoleDescription = Omit<PlanRole, 'by' | 'utilization' | 'messages' | 'inputsAtOnce'>;
+export type RoleDescription = Omit<
+  PlanRole,
+  'by' | 'utilization' | 'hostUtilization' | 'messages' | 'inputsAtOnce'
+>;
 
 /** Describes every role except the clients. */
 export function describeRoles(program: Program): readonly RoleDescription[] {

@@ -320,6 +320,8 @@ export interface PlanRole {
   readonly clauses: readonly string[];
   /** The share of a core that the role's busiest node takes at the predicted throughput, from 0 to 1. */
   readonly utilization?: number;
+  /** The same for the busiest host that runs the role, if nodes share hosts. */
+  readonly hostUtilization?: number;
   /** The messages per command that the role's busiest process exchanges with other processes. */
   readonly messages?: number;
   /** The messages that wait for that process when it wakes up, if the cost model counts them. */

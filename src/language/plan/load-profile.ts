@@ -8,6 +8,8 @@ export interface LoadProfile {
   readonly saturated?: Readonly<Record<string, TickCounts>>;
   /** The same if the messages of other processes overtake each other, as those of partitions do. */
   readonly reordered?: Readonly<Record<string, TickCounts>>;
+  /** The relations, as `role.relation`, that are too large for the caches at saturation. */
+  readonly largeRelations?: readonly string[];
   /** The number of commands that were counted. */
   readonly commands: number;
   /**
@@ -42,7 +44,7 @@ export interface TickCounts {
   /** The times that the process takes its waiting inputs, and those of them that end in a flush. */
   readonly batches: number;
   readonly flushes: number;
-  /** The connections that its batches read, plus those that they write. */
+  /** The connections that its batches write. */
   readonly sockets: number;
 }
 

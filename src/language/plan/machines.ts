@@ -166,6 +166,8 @@ export interface SharedHosts {
   /** The summed cost of the busiest host's nodes, and the role of the most expensive of them. */
   readonly cost: number;
   readonly bottleneck: string;
+  /** By role: the summed cost of the busiest host that has one of its nodes. */
+  readonly hostCosts: ReadonlyMap<string, number>;
 }
 
 /** Returns what a node costs a host that has these nodes. */
@@ -219,18 +221,21 @@ export function shareHosts(
     }
   }
   const used = machines.filter(({ hosts }) => hosts.some((host) => host.length > 0));
-  const busiest = at(
-    sortedBy(
-      used.flatMap(({ hosts }) => hosts),
-      (host) => -loadOf(host),
-    ),
-    0,
+  const busiestFirst = sortedBy(
+    used.flatMap(({ hosts }) => hosts),
+    (host) => -loadOf(host),
+  );
+  const busiest = at(busiestFirst, 0);
+  const hostCosts = new Map(
+    busiestFirst
+      .toReversed()
+      .flatMap((host) => host.map(({ role }) => [role, loads.get(host) ?? 0] as const)),
   );
   const { role } = at(
     sortedBy(busiest, (node) => -costOf(node, busiest)),
     0,
   );
-  return { placement: withNames(used, roles), cost: loadOf(busiest), bottleneck: role };
+  return { placement: withNames(used, roles), cost: loadOf(busiest), bottleneck: role, hostCosts };
 }
 
 /** Puts the first machine of each zone before any second one, and so on. Otherwise keeps the order. */

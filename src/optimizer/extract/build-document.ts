@@ -221,14 +221,15 @@ function deploymentOf({ program, forecast, by, leaves, placement }: LoweredPlan)
   const predicted = new Map(forecast.roles.map((each) => [each.role, each]));
   const roles = describeRoles(program).map((role): PlanRole => {
     const { name, origin, ...facts } = role;
-    const prediction = predicted.get(name);
+    const { utilization, hostUtilization } = predicted.get(name) ?? {};
     const placed = leaves.get(name);
     return {
       name,
       origin,
       by: by.get(name) ?? 'original',
       ...facts,
-      ...(prediction === undefined ? {} : { utilization: prediction.utilization }),
+      ...(utilization !== undefined && { utilization }),
+      ...(hostUtilization !== undefined && { hostUtilization }),
       ...(placed && messageCounts(placed)),
     };
   });

@@ -114,7 +114,10 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
     facts.filter((clause) => expressionsOf(clause).flatMap(callsIn).includes(name));
   const convertsPacks = count([...calling('pack'), ...calling('unpack')]) > 0;
   const largestBytes = Math.max(0, ...received.map(({ traffic }) => traffic.bytes));
-  const filled = filledRelations(view, load);
+  const kept = keptRelations(view, load);
+  const { largeRelations = [] } = measured.profile;
+  const large = kept.filter(({ name }) => largeRelations.includes(`${load.role}.${name}`));
+  const filled = kept.filter(({ isOverwritten }) => !isOverwritten);
   const hashed = filled.filter(({ isRing }) => !isRing);
   const records = Math.min(ticks.records, 2 * writes);
   const work: Work = {
@@ -129,6 +132,7 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
     aggregate: count(facts.filter(({ head }) => head.args.some((arg) => arg.kind !== 'plain'))),
     sync: Math.min(load.syncs, writes),
     stored: count(insertions(facts)),
+    replaced: sum(large.filter(({ isOverwritten }) => isOverwritten).map((each) => each.facts)),
     inserted: sum(hashed.map((each) => each.facts)),
     retained: sum(hashed.filter(({ grows }) => grows).map((each) => each.facts)),
     retainedByte: largestBytes * filled.filter(({ grows, hasText }) => grows && hasText).length,
@@ -159,7 +163,8 @@ function isAddressedToSelf({ head }: Clause): boolean {
 
 /**
  * Returns the counts of a component with this many inputs and derived facts per command. It has the
- * role's sockets and full ticks per input, its blocks per input or fact, and all of its writes.
+ * role's full ticks per input, its blocks per input or fact, and all of its writes. It also has all of its
+ * sockets, because forwards and partitions add about as many as a cut takes away.
  */
 function ticksOf(
   { program, profile }: Measured,
@@ -173,13 +178,12 @@ function ticksOf(
   if (counts === undefined || allInputs === 0) return mapTickCounts(() => 0);
   // A component wakes up as often as its role does, unless its inputs are rarer than that.
   const batches = Math.min(counts.batches, inputs);
-  const socketsMin = Math.min(counts.sockets, 2 * batches);
   return {
     ...counts,
     blocks: (counts.blocks * (inputs + facts)) / (allInputs + allFacts),
     fullTicks: (counts.fullTicks * inputs) / allInputs,
     batches,
-    sockets: Math.max(socketsMin, (counts.sockets * inputs) / allInputs),
+    sockets: batches === 0 ? 0 : (counts.sockets * batches) / counts.batches,
   };
 }
 
@@ -286,7 +290,10 @@ function insertions(clauses: readonly Clause[]): readonly Clause[] {
   return clauses.filter((clause) => kept.has(clause.head.relation) && !carries(clause));
 }
 
-interface FilledRelation {
+interface KeptRelation {
+  readonly name: string;
+  /** True if inputs overwrite its facts, so that it grows only until it has seen every key. */
+  readonly isOverwritten: boolean;
   /** Inserted facts per command. */
   readonly facts: number;
   /** True if the profiling run deleted nothing. */
@@ -297,11 +304,8 @@ interface FilledRelation {
   readonly isRing: boolean;
 }
 
-/**
- * Returns the relations that keep facts with new keys. A table that inputs overwrite does not count,
- * because it grows only until it has seen every key.
- */
-function filledRelations(view: ComponentView, load: RoleLoad): readonly FilledRelation[] {
+/** Returns the relations in which commands leave facts for later ticks. */
+function keptRelations(view: ComponentView, load: RoleLoad): readonly KeptRelation[] {
   const { clauses } = view.component;
   const events = eventRelations(view.program, view.role);
   const durable = durableOf(view);
@@ -312,12 +316,13 @@ function filledRelations(view: ComponentView, load: RoleLoad): readonly FilledRe
       .flatMap(({ body }) => body.filter((literal) => literal.kind === 'negated'));
     const isOverwritten = guards.some(({ atom }) => events.has(atom.relation));
     const facts = sum(inserting.map(({ id }) => load.derived[id] ?? 0));
-    if (isOverwritten || facts === 0) return [];
+    if (facts === 0) return [];
     const grows = (load.grown?.[relation] ?? 0) >= 0.99 * facts;
     const { columns = [] } = view.role.relations.find(({ name }) => name === relation) ?? {};
     const hasText = columns.some(({ type }) => !['int', 'bool', 'id'].includes(type.kind));
     const isAppended = !durable.has(relation) && inserting.every(({ kind }) => kind === 'next');
-    return [{ facts, grows, hasText, isRing: isAppended && guards.length > 0 }];
+    const isRing = isAppended && guards.length > 0;
+    return [{ name: relation, isOverwritten, facts, grows, hasText, isRing }];
   });
 }
 

@@ -34,6 +34,7 @@ const schema = z.strictObject({
     aggregate: cost,
     sync: cost,
     stored: cost.default(0),
+    replaced: cost.default(0),
     inserted: cost.default(0),
     retained: cost.default(0),
     retainedByte: cost.default(0),

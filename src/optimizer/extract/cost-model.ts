@@ -20,6 +20,7 @@ export const workTerms = [
   'aggregate',
   'sync',
   'stored',
+  'replaced',
   'inserted',
   'retained',
   'retainedByte',
@@ -52,6 +53,7 @@ export const workTerms = [
  * - `sync`: a tick that writes to disk. It covers the log record and the system call; waiting for
  *   the disk takes no processor time.
  * - `stored`: a surcharge for a fact that outlives its tick, and so is indexed and later deleted.
+ * - `replaced`: a further surcharge if it overwrites a fact of a large table, which misses the caches.
  * - `inserted`: a further surcharge if its key is new, so that a hash table grows and shrinks.
  * - `retained`: a further surcharge for a fact that outlives many commands, such as an entry of a
  *   log. Its table outgrows the caches, and the garbage collector copies and traces it.
@@ -63,8 +65,8 @@ export const workTerms = [
  * - `block`: a function call, iteration or branch of the generated code.
  * - `fullTick`: a tick off the fast path.
  * - `clause`: one clause that such a tick runs or skips.
- * - `batch`: waking up with cold caches, for all inputs that have queued up.
- * - `socket`: one connection that a batch reads or writes.
+ * - `batch`: waking up with cold caches, and reading all inputs that have queued up.
+ * - `socket`: one connection that a batch writes.
  * - `flush`: one group commit.
  */
 export type WorkTerm = (typeof workTerms)[number];

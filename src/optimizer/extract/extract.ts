@@ -6,7 +6,7 @@
 import { at } from '../../base/assert.ts';
 import { compareNumbers, sorted, sortedBy } from '../../base/order.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
-import { machinesOf } from '../../language/ir/size.ts';
+import { groupsOf, machinesOf } from '../../language/ir/size.ts';
 import type { Objective } from '../../language/plan/document.ts';
 import { maximizesThroughput } from '../../language/plan/wording.ts';
 import { baselineOf } from './baseline.ts';
@@ -220,13 +220,8 @@ function* choose(problem: Problem): TimeSliced<Choice> {
  * within the tolerance of the fastest. If it does not beat the original by the tolerance either, the
  * original is best.
  */
-function chooseByThroughput({
-  tables,
-  request,
-  machinesMax,
-  periodSweep,
-  periodMax: baseline,
-}: Problem): PlanForest | null {
+function chooseByThroughput(problem: Problem): PlanForest | null {
+  const { tables, request, machinesMax, periodSweep, periodMax: baseline } = problem;
   const best = fastestWithin(periodSweep, machinesMax);
   if (best === null) return null;
   // Winning back what the buckets cost is no reason for a plan that serves less on each machine.
@@ -234,7 +229,9 @@ function chooseByThroughput({
   const rootServesMore =
     !root.table.sharedOn && root.period * root.machines < best.period * best.machines;
   const original = rootServesMore ? Math.max(baseline, root.period) : baseline;
-  const margin = 1 + toleranceOf(request.model, request.machinesMax);
+  const tolerance = toleranceOf(request.model, request.machinesMax);
+  const beatsOriginal = best.period * (1 + tolerance) < original;
+  const margin = 1 + (beatsOriginal ? toleranceBeside(best, request) : tolerance);
   const smallestNear = ({ period }: PlanForest): PlanForest => {
     // A plan with shared hosts is smaller than the original, but that is no reason to accept a slower one.
     const slowest = Math.min(period * margin, period <= original ? original : Infinity);
@@ -248,6 +245,16 @@ function chooseByThroughput({
   const chosen = keepsOriginal ? nearThat : nearBest;
   const slowest = Math.min(best.period * margin, chosen.period <= original ? original : Infinity);
   return simplestPlan(tables, chosen.machines, Math.max(slowest, chosen.period));
+}
+
+/** The gain that pays for further groups. They run the same code, so the model's errors cancel. */
+const groupGainMin = 0.05;
+
+/** Returns the fraction by which a smaller plan may be slower than this one, and still be preferred. */
+export function toleranceBeside({ table }: PlanForest, request: ExtractRequest): number {
+  const tolerance = toleranceOf(request.model, request.machinesMax);
+  const hasGroups = table.roles.some(({ role }) => groupsOf(table.searched.base, role) > 1);
+  return hasGroups ? Math.min(tolerance, groupGainMin) : tolerance;
 }
 
 /**

@@ -4,17 +4,12 @@ import { at } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
 import { mapWork, type Work, workTerms } from './cost-model.ts';
 
-/** One process in one measurement window. All figures are per command. */
+/** One process at saturation. Both figures are per command. */
 export interface Sample {
-  /** The work that the simulator counted for the process's role at saturation. */
+  /** The work that the simulator counted for the process's role. */
   readonly work: Work;
-  /** The batches and flushes that the process really had. The fit uses these instead. */
-  readonly batches: number;
-  readonly flushes: number;
   /** The measured CPU time. */
   readonly microseconds: number;
-  /** The relative importance of the sample. */
-  readonly weight: number;
 }
 
 /** The rounds of reweighting after which the costs no longer change. */
@@ -40,17 +35,14 @@ interface Row {
   readonly y: number;
 }
 
-/** Scales a sample by its weight and its size under the `costs` of the previous round. */
+/** Scales a sample by its size under the `costs` of the previous round. */
 function rowOf(sample: Sample, costs: readonly number[] | null): Row {
   // A process wakes up for a batch, not for a command.
-  const { batches: batch, flushes: flush } = sample;
-  const socket = (sample.work.socket * batch) / sample.work.batch || 0;
-  const work = { ...sample.work, wake: 0, batch, socket, flush };
-  const units = workTerms.map((term) => work[term]);
+  const units = workTerms.map((term) => (term === 'wake' ? 0 : sample.work[term]));
   const fitted = costs === null ? 0 : sum(units.map((each, term) => each * at(costs, term)));
   // The measured time stands in for the fitted one until there is a fit.
   const squaredMean = sample.microseconds * (fitted || sample.microseconds);
-  const scale = Math.sqrt(sample.weight / squaredMean);
+  const scale = 1 / Math.sqrt(squaredMean);
   return { x: units.map((each) => each * scale), y: sample.microseconds * scale };
 }
 

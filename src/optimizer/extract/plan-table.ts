@@ -208,7 +208,6 @@ export function withEvenPartitions(
       return {
         ...leaf,
         partitioning,
-        fixed: 1e6 * fixedTimeOf({ ...leaf.load.work, socket: 0 }, table.model.work),
         shareOf: (processes: number) => Math.max(rest, 1 / processes),
       };
     });

@@ -25,6 +25,8 @@ export interface RolePrediction {
   readonly microseconds: number;
   /** That process's utilization at the predicted throughput, from 0 to 1. */
   readonly utilization: number;
+  /** The same for the busiest host that runs the role, if nodes share hosts. */
+  readonly hostUtilization?: number;
 }
 
 /** The prediction for a deployment, with its breakdown by role. */
@@ -90,11 +92,12 @@ export function predictForest(forest: PlanForest): Forecast {
     senderOf,
     machines: forest.machines,
     host,
+    hostCosts: forest.shared?.hostCosts,
     isBatched,
   });
 }
 
-type RoleTime = Omit<RolePrediction, 'utilization'>;
+type RoleTime = Pick<RolePrediction, 'role' | 'microseconds'>;
 
 interface ForecastInput {
   readonly program: Program;
@@ -105,11 +108,13 @@ interface ForecastInput {
   readonly machines: number;
   /** The busiest host, if it runs several nodes. */
   readonly host?: RoleTime | undefined;
+  /** By role: the picoseconds per command of its busiest host. */
+  readonly hostCosts?: ReadonlyMap<string, number> | undefined;
   readonly isBatched?: boolean;
 }
 
 function forecast(input: ForecastInput): Forecast {
-  const { times, model, machines, host } = input;
+  const { times, model, machines, host, hostCosts } = input;
   const gateway = { role: 'gateway', microseconds: gatewayTimeOf(model) };
   const busiest =
     host ??
@@ -120,6 +125,7 @@ function forecast(input: ForecastInput): Forecast {
   const { latencyMs, responseMs } = delaysOf(input);
   const { clients = Infinity } = model.load ?? {};
   const microseconds = busiest.microseconds + (1000 * responseMs) / clients;
+  const shareOf = (time: number): number => (microseconds === 0 ? 0 : time / microseconds);
   return {
     prediction: {
       throughput: microseconds === 0 ? 0 : 1e6 / microseconds,
@@ -130,7 +136,8 @@ function forecast(input: ForecastInput): Forecast {
     machines,
     roles: times.map((each) => ({
       ...each,
-      utilization: microseconds === 0 ? 0 : each.microseconds / microseconds,
+      utilization: shareOf(each.microseconds),
+      ...(hostCosts && { hostUtilization: shareOf((hostCosts.get(each.role) ?? 0) / 1e6) }),
     })),
     periodUs: busiest.microseconds,
     responseMs,

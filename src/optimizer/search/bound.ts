@@ -10,8 +10,8 @@ import { hasJavaScript } from '../../language/ir/schema.ts';
 import { maximizesThroughput } from '../../language/plan/wording.ts';
 import type { PlanForest } from '../extract/cheapest-plan.ts';
 import { loadedPeriodOf, waitOf } from '../extract/concurrency.ts';
-import { NO_WORK, timeOf, toleranceOf, type Work } from '../extract/cost-model.ts';
-import type { Extracted } from '../extract/extract.ts';
+import { NO_WORK, timeOf, type Work } from '../extract/cost-model.ts';
+import { type Extracted, toleranceBeside } from '../extract/extract.ts';
 import { originalForest } from '../extract/place.ts';
 import { type Leaf, type PlanTable, withEvenPartitions } from '../extract/plan-table.ts';
 import { cheapestPlan, fastestWithin, sweep } from '../extract/throughput.ts';
@@ -66,7 +66,7 @@ export function mayWin(ideal: PlanTable, uncut: PlanTable, best: Extracted): boo
   // A smaller plan wins if it reaches the target.
   if (!maximizesThroughput(request)) return needsFewer(periodMax, machines - 1);
   // A larger plan must gain more than the tolerance, and a smaller one may lose that much.
-  const tolerance = toleranceOf(request.model, request.machinesMax);
+  const tolerance = toleranceBeside(forest, request);
   const slack = loadedPeriodOf(forest) * tolerance;
   const shortest = (table: PlanTable) =>
     fastestWithin(sweep([table], cap), cap)?.period ?? Infinity;

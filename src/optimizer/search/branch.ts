@@ -183,13 +183,15 @@ async function profileCuts(
   if (intermediate.kind === 'err') return intermediate;
 
   // Observers would keep every input off the fast path, so changed programs inherit the ticks.
-  const { saturated: ticks = {}, reordered = {}, followerShares = {} } = expansion.profile;
+  const { saturated: ticks = {}, reordered = {}, largeRelations = [] } = expansion.profile;
+  const { followerShares = {} } = expansion.profile;
   const inheriting = (each: Measured): Measured => ({
     program: each.program,
     profile: {
       ...withBusiestMembers(each.program, each.profile, request.model),
       saturated: ticks,
       reordered,
+      largeRelations,
       followerShares,
     },
     counts: expansion.counts ?? [],

@@ -1,11 +1,10 @@
 /** The result of `bench` as a `compart/bench@1` document, from which its report is made too. */
 
 import { at } from '../../base/assert.ts';
-import { sum } from '../../base/collections.ts';
 import { grouped } from '../../base/counted.ts';
 import { timeOf } from '../../language/plan/describe.ts';
 import type { Deployment, PlanDocument, Prediction } from '../../language/plan/document.ts';
-import { hostsOf, nodeCount, roleOfNode } from '../../language/plan/machines.ts';
+import { nodeCount } from '../../language/plan/machines.ts';
 import { isChanged } from '../../language/plan/wording.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import type { CapacityRun } from './capacity.ts';
@@ -110,15 +109,10 @@ function sideOf(
   measured: Measured,
   history: HistoryVerdict | null,
 ): BenchSide {
-  const { machines, predicted, roles, placement = [], processes = nodeCount(roles) } = deployment;
+  const { machines, predicted, roles, processes = nodeCount(roles) } = deployment;
   const priced = roles.filter(({ utilization }) => utilization !== undefined);
-  const own = new Map(priced.map((role) => [role.name, timeOf(deployment, role)]));
-  const hosts = hostsOf(placement).map((nodes) => nodes.map(roleOfNode));
-  const times = Array.from(own, ([name, time]) => {
-    const sums = hosts
-      .filter((host) => host.includes(name))
-      .map((host) => sum(host.map((role) => own.get(role) ?? 0)));
-    return [name, Math.max(time, ...sums)] as const;
+  const times = priced.map(({ name, utilization = 0, hostUtilization = utilization }) => {
+    return [name, timeOf(deployment, { utilization: hostUtilization })] as const;
   });
   return {
     machines,

@@ -7,6 +7,7 @@
  * are measured in alternating windows, so that changes in the machine's speed affect them alike.
  */
 
+import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';
 import { at } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
@@ -113,6 +114,8 @@ export async function measureCapacity(
   settings: CapacitySettings,
   host: Host,
 ): Promise<CapacityRun> {
+  // Each program listens for the signal, so that an interruption kills its processes.
+  setMaxListeners(0, host.signal);
   const run = new Run(programs, settings, host);
   try {
     await run.measure();

@@ -1,7 +1,7 @@
 /** Fits a cost model of the Node engine to a machine by measuring programs on it. */
 
-import { at, defined } from '../../base/assert.ts';
-import { groupBy, sum } from '../../base/collections.ts';
+import { at } from '../../base/assert.ts';
+import { sum } from '../../base/collections.ts';
 import { measureWorkload } from '../../engine/sim/profile/measure-workload.ts';
 import type { Channel, Program } from '../../language/ir/program.ts';
 import type { CriticalPath } from '../../language/plan/load-profile.ts';
@@ -13,6 +13,7 @@ import {
   type Host,
   measureCapacity,
 } from '../../service/measure/capacity.ts';
+import { roleTimes } from '../../service/measure/comparison.ts';
 import { median } from '../../service/measure/statistics.ts';
 import { MeasurementFailure, type WindowMetrics } from '../../service/measure/window.ts';
 
@@ -27,11 +28,7 @@ export interface Observed {
 
 interface RoleSample extends Sample {
   readonly role: string;
-  readonly isSaturated: boolean;
 }
-
-/** Windows below saturation only serve to tell the cost of a batch from that of its messages. */
-const sweepWeight = 0.1;
 
 /**
  * Measures the programs side by side. Returns null if the host's signal aborted the run.
@@ -48,7 +45,7 @@ export async function observe(
   if (host.signal.aborted) return null;
   const observed: Observed[] = [];
   for (const [index, program] of programs.entries()) {
-    const { sweep, windows, unloaded } = at(trials, index);
+    const { windows, unloaded } = at(trials, index);
     const profile = await measureWorkload(program, {
       ...settings.deployment,
       saturates: true,
@@ -59,13 +56,12 @@ export async function observe(
       throw new MeasurementFailure(`${program.name} answered no command; the machine is too busy`);
     }
     const loads = roleLoads({ program, profile: profile.value });
-    const saturated = pooled(windows, (window) =>
-      roleSamples(window, loads, { isSaturated: true }),
-    );
-    const rising = sweep.flatMap((window) => roleSamples(window, loads, { isSaturated: false }));
+    const samples = [...loads].map(([role, { work }]) => {
+      return { role, work, microseconds: timeInWindows(role, windows) };
+    });
     observed.push({
       program: program.name,
-      samples: [...saturated, ...rising].filter(({ microseconds }) => microseconds > 0),
+      samples: samples.filter(({ microseconds }) => microseconds > 0),
       latencyMs,
       path: profile.value.path ?? { hops: 2, flushes: 0 },
     });
@@ -73,44 +69,14 @@ export async function observe(
   return observed;
 }
 
-/** Returns one sample per role, taken from its busiest process in the window. */
-function roleSamples(
-  { nodes }: WindowMetrics,
-  loads: ReturnType<typeof roleLoads>,
-  { isSaturated }: Pick<RoleSample, 'isSaturated'>,
-): readonly RoleSample[] {
-  return [...groupBy(nodes, ({ role }) => role)].map(([role, group]) => {
-    const busiest = group.reduce((a, b) => (b.cpuMsPerCommand > a.cpuMsPerCommand ? b : a));
-    return {
-      role,
-      isSaturated,
-      work: defined(loads.get(role), 'every role has a load').work,
-      batches: busiest.batchesPerCommand,
-      flushes: busiest.flushesPerCommand,
-      microseconds: 1000 * busiest.cpuMsPerCommand,
-      weight: isSaturated ? 1 : sweepWeight,
-    };
-  });
-}
-
 /**
- * Averages each role's samples over the commands of all windows. A full garbage collection or a
- * snapshot of the log falls into few windows, but every command has a part in it.
+ * Returns the microseconds per command of a role's busiest process, over the commands of all windows. A
+ * full garbage collection or a snapshot of the log falls into few windows, but every command has a part
+ * in it.
  */
-function pooled(
-  windows: readonly WindowMetrics[],
-  samplesOf: (window: WindowMetrics) => readonly RoleSample[],
-): readonly RoleSample[] {
-  const all = windows.flatMap((window) =>
-    samplesOf(window).map((sample) => ({ commands: window.commands, sample })),
-  );
-  return Array.from(groupBy(all, ({ sample }) => sample.role).values(), (group) => {
-    const mean = (of: 'batches' | 'flushes' | 'microseconds'): number =>
-      sum(group.map(({ commands, sample }) => commands * sample[of])) /
-      sum(group.map(({ commands }) => commands));
-    const [batches, flushes] = [mean('batches'), mean('flushes')];
-    return { ...at(group, 0).sample, batches, flushes, microseconds: mean('microseconds') };
-  });
+function timeInWindows(role: string, windows: readonly WindowMetrics[]): number {
+  const times = windows.map((window) => window.commands * (roleTimes(window).get(role) ?? 0));
+  return sum(times) / sum(windows.map(({ commands }) => commands));
 }
 
 /** The measured and the fitted CPU time per command of a role at saturation, in microseconds. */
@@ -131,7 +97,7 @@ export function fitModel(
   const work = mapWork((term) => rounded(fitted[term]));
   const residuals: Residual[] = [];
   for (const { program, samples } of observed) {
-    for (const sample of samples.filter(({ isSaturated }) => isSaturated)) {
+    for (const sample of samples) {
       const predicted = timeOf(sample.work, work);
       residuals.push({ program, role: sample.role, measured: sample.microseconds, predicted });
     }

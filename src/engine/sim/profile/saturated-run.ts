@@ -45,11 +45,19 @@ export function* countTicks(deployment: Deployment, started: Started): TimeSlice
   const run = new SaturatedRun(deployment, started);
   yield* run.serveAllClients();
   const saturated = yield* countRound(run);
+  const largeRelations = run.nodes.flatMap(({ evaluator, process }) =>
+    evaluator.relationsWith(largeFactsMin).map((name) => `${process.role}.${name}`),
+  );
   run.reorders = true;
-  return { saturated, reordered: yield* countRound(run) };
+  return { saturated, reordered: yield* countRound(run), largeRelations };
 }
 
-export type SaturatedCounts = Required<Pick<LoadProfile, 'saturated' | 'reordered'>>;
+export type SaturatedCounts = Required<
+  Pick<LoadProfile, 'saturated' | 'reordered' | 'largeRelations'>
+>;
+
+/** A table that reaches this size in two rounds has a fact for each client, or for each of many keys. */
+const largeFactsMin = 256;
 
 function* countRound(run: SaturatedRun): TimeSliced<Readonly<Record<string, TickCounts>>> {
   const before = run.nodes.map(({ evaluator }) => evaluator.counts);
@@ -66,7 +74,7 @@ function* countRound(run: SaturatedRun): TimeSliced<Readonly<Record<string, Tick
       // A saturated process takes all that waits for it at once, from whichever phase of the protocol.
       batches: Number(senders.size > 0),
       flushes: Number(records > 0),
-      sockets: senders.size + receivers.size,
+      sockets: receivers.size,
     };
     return { role: process.role, ticks: mapTickCounts((name) => totals[name] / commands) };
   });
