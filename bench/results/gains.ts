@@ -19,6 +19,7 @@ export const defaultPlans: readonly string[] = [
   'corfu.ir',
   'blob-store.ir',
   'quota.ir',
+  'kvs.ir',
   'kvs-causal.ir',
   'kvs-talk.ir',
 ];

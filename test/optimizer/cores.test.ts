@@ -87,7 +87,7 @@ test('a plan without a limit gives each node a host and a machine', async () => 
   expect([document.plan.processes, program.hosts]).toEqual([4, undefined]);
 });
 
-test('roles without a log share a host only if the limit needs it, which costs their sum', async () => {
+test('roles without a log share a host only if the limit needs it, which costs nearly their sum', async () => {
   const roomy = await planOf(shippedSource('voting'), { rules: [], machinesMax: 4 });
   expect(roomy.document.plan.processes).toBe(4);
   const { document, program } = await planOf(shippedSource('voting'), { machinesMax: 3 });
@@ -95,7 +95,10 @@ test('roles without a log share a host only if the limit needs it, which costs t
   expect([plan.machines, plan.processes, trace]).toEqual([3, 3, []]);
   expect(program.hosts).toContainEqual(['leader', expect.stringMatching(/^participant/)]);
   const microseconds = sum(original.roles.map((role) => timeOf(original, role)));
-  expect(plan.predicted.throughput).toBeCloseTo(1e6 / microseconds);
+  // The two nodes need no socket for each other.
+  const saved = 1 - timeOf(plan) / microseconds;
+  expect(saved).toBeGreaterThan(0);
+  expect(saved).toBeLessThan(0.15);
 });
 
 test.for([

@@ -326,11 +326,6 @@ function whyMalformed(
   return isSame ? null : `the \`hosts\` of machine ${machine} do not hold exactly its \`nodes\``;
 }
 
-/** Returns the role in the name of a node. */
-export function roleOfNode(name: string): string {
-  return name.replace(/[.:/].*/, '');
-}
-
 /** Names a node as `role.group:member/partition`, without the numbers that are always 0. */
 function nodeName(node: PlacedNode, roles: readonly RoleSize[]): string {
   const {

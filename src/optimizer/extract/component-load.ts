@@ -9,7 +9,7 @@
 import { groupBy, repeatUntilStable, sum } from '../../base/collections.ts';
 import { memoized } from '../../base/memoized.ts';
 import type { Clause } from '../../language/ir/clause.ts';
-import { atomsOf } from '../../language/ir/clause.ts';
+import { atomsOf, isPersist } from '../../language/ir/clause.ts';
 import { eventRelations } from '../../language/ir/events.ts';
 import { callsIn, type Expression } from '../../language/ir/expression.ts';
 import { expressionsOf } from '../../language/ir/pattern.ts';
@@ -276,12 +276,9 @@ function durableOf({ role }: ComponentView): ReadonlySet<string> {
   return new Set(role.relations.flatMap(({ durable, name }) => (durable ? [name] : [])));
 }
 
-/** Returns true if the clause keeps facts of its own relation for the next tick. */
-function carries({ kind, head, body }: Clause): boolean {
-  return (
-    kind === 'next' &&
-    body.some((literal) => literal.kind === 'atom' && literal.atom.relation === head.relation)
-  );
+/** Returns true if the clause keeps facts unchanged for the next tick. A counter's increment does not. */
+function carries(clause: Clause): boolean {
+  return clause.body.some((literal) => isPersist({ ...clause, body: [literal] }));
 }
 
 /** Returns the clauses that add facts to a relation which is kept. */

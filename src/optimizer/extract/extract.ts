@@ -224,11 +224,9 @@ function chooseByThroughput(problem: Problem): PlanForest | null {
   const { tables, request, machinesMax, periodSweep, periodMax: baseline } = problem;
   const best = fastestWithin(periodSweep, machinesMax);
   if (best === null) return null;
-  // Winning back what the buckets cost is no reason for a plan that serves less on each machine.
+  // Winning back what the buckets cost is no reason for more machines than the original has.
   const root = originalForest(at(tables, 0));
-  const rootServesMore =
-    !root.table.sharedOn && root.period * root.machines < best.period * best.machines;
-  const original = rootServesMore ? Math.max(baseline, root.period) : baseline;
+  const original = Math.max(baseline, fastestWithin(periodSweep, root.machines)?.period ?? 0);
   const tolerance = toleranceOf(request.model, request.machinesMax);
   const beatsOriginal = best.period * (1 + tolerance) < original;
   const margin = 1 + (beatsOriginal ? toleranceBeside(best, request) : tolerance);

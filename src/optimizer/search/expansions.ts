@@ -8,7 +8,7 @@ import { ok, type Result } from '../../base/result.ts';
 import type { RejectedRewrite } from '../../base/search-record.ts';
 import { commandsByBucket } from '../../engine/sim/profile/bucket-load.ts';
 import { measureWorkload } from '../../engine/sim/profile/measure-workload.ts';
-import { defaultLoadOptions, type MeasuredLoad } from '../../engine/sim/profile/profiler.ts';
+import type { MeasuredLoad } from '../../engine/sim/profile/profiler.ts';
 import { BUCKETS_RULE, type Design } from '../../language/ir/design.ts';
 import type { Keys } from '../../language/ir/partition-key.ts';
 import { isReplicated } from '../../language/ir/schema.ts';
@@ -195,8 +195,8 @@ class Expander {
     report(request, 'measure', `${program.name}, ${shapeName(labelsOf({ terms }))}`);
     const saturates = hasTicks(this.#original.profile);
     const hasBursts = batchesInputs(request.model) && services.length > 0;
-    const cohort = cohortOf(this.#original, request);
-    const found = await measureWorkload(program, { ...request, saturates, hasBursts, cohort });
+    const cohortMax = cohortMaxOf(this.#original, request);
+    const found = await measureWorkload(program, { ...request, saturates, hasBursts, cohortMax });
     // A profile without ticks would seem far cheaper than one with them.
     if (found.kind === 'err' || hasTicks(found.value) !== saturates) {
       return request.signal?.aborted
@@ -236,9 +236,9 @@ function canMove({ written, library }: Checked): boolean {
 const cohortUs = 10_000;
 
 /** Clients accept a limited latency, so fewer expensive commands travel together than cheap ones. */
-function cohortOf(original: Measured, { model }: OptimizeRequest): number {
+function cohortMaxOf(original: Measured, { model }: OptimizeRequest): number {
   const { periodUs } = predict(original, { ...model, load: {} });
-  return Math.min(defaultLoadOptions.cohort, Math.ceil(cohortUs / periodUs));
+  return Math.ceil(cohortUs / periodUs);
 }
 
 function hasTicks({ saturated = {} }: MeasuredLoad): boolean {

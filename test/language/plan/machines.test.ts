@@ -12,7 +12,6 @@ import {
   nodeCount,
   placeOnMachines,
   type RoleSize,
-  roleOfNode,
   shareHosts,
 } from '../../../src/language/plan/machines.ts';
 
@@ -96,7 +95,9 @@ test('shared hosts keep members apart, and report their busiest, for random plan
     const { placement, cost } = shareHosts(roles, hardware, count, (node) => costOf(node.role));
     expect(placement.length).toBeLessThanOrEqual(count);
     expect(findMisplaced(placement, roles, hardware)).toBeNull();
-    const loads = hostsOf(placement).map((nodes) => sum(nodes.map(roleOfNode).map(costOf)));
+    const loads = hostsOf(placement).map((nodes) =>
+      sum(nodes.map((node) => costOf(node.replace(/\W.*/, '')))),
+    );
     expect(cost).toBe(Math.max(...loads));
   }
 });

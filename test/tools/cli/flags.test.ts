@@ -49,7 +49,7 @@ test('bench takes the defaults that its help states, and fractions', async () =>
 
 const choice = `--cost machines --machines 9 --target 5k --latency 9 --cores 2 --zones 3
   --zone-delay 2 --route-clients --no-partition --model dfir --rules published --allow-uncertified
-  --alternative cuts --measure --limit-ms 9`;
+  --alternative cuts --via http --measure --limit-ms 9`;
 
 const optimizing = ['optimize', 'trace', 'bench', 'prove', 'verify', 'sim', 'run', 'explore'];
 

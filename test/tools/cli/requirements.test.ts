@@ -62,11 +62,13 @@ test('each suggested relaxation has a plan, and a smaller one has none', soak, a
 });
 
 test('a limit on latency rules out the relay of the fastest plan', async () => {
+  const fastest = await planned('voting.ir');
+  const limit = 0.98 * (fastest.plan.predicted.latencyMs ?? 0);
   const { plan, original, requirements } = await planned(
-    'voting.ir --cost throughput --latency 1.4',
+    `voting.ir --cost throughput --latency ${limit.toFixed(3)}`,
   );
   expect(requirements?.binds).toEqual(['latency']);
-  expect(plan.predicted.latencyMs).toBeLessThanOrEqual(1.4);
+  expect(plan.predicted.latencyMs).toBeLessThan(limit + 0.001);
   expect(plan.predicted.throughput).toBeGreaterThan(original.predicted.throughput);
 });
 

@@ -38,7 +38,7 @@ workload {
 test('a step that deletes clauses says so, and claims no work of the solver', async () => {
   freshFolder();
   writeFileSync('unread.ir', unreadState);
-  await run(...'unread.ir --route-clients --cores 4 --machines 4'.split(' '));
+  await run(...'unread.ir --route-clients --cores 4 --machines 4 --model published'.split(' '));
   const { out } = await run('trace', 'latest', '--step', '2');
   expect(out).toContain('removed from `shard`: val (unread.ir:11)');
   expect(out).toContain('needed no solver');

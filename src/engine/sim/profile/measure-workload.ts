@@ -24,7 +24,7 @@ interface MeasureOptions {
   readonly signal?: AbortSignal;
   readonly saturates?: boolean;
   readonly hasBursts?: boolean;
-  readonly cohort?: number;
+  readonly cohortMax?: number;
 }
 
 /**
@@ -59,7 +59,7 @@ export async function measureWorkload(
     signal,
     saturates = false,
     hasBursts = false,
-    cohort = defaultLoadOptions.cohort,
+    cohortMax = defaultLoadOptions.cohortMax,
   }: MeasureOptions,
 ): Promise<Result<MeasuredLoad, readonly Diagnostic[]>> {
   const { name, roles, workload } = program;
@@ -76,7 +76,7 @@ export async function measureWorkload(
     functions,
     saturates,
     hasBursts,
-    cohort,
+    cohortMax,
   };
   if (isTooLong) return ok(nominalLoad(program, options.commands));
   const profile = await runTimeSliced(measureLoadTimeSliced(program, options), signal);

@@ -51,11 +51,8 @@ export interface LoadOptions {
    * Whether to add the counts of a saturated run, for which every role is compiled a second time.
    */
   readonly saturates: boolean;
-  /**
-   * The commands that travel together in that run. Some thousand requests are in flight, spread over the
-   * few processes on their path. More partitions thus get smaller batches, and not fewer.
-   */
-  readonly cohort: number;
+  /** The most commands that travel together in that run. */
+  readonly cohortMax: number;
   /** Whether many clients send at once, so that batchers have something to batch. */
   readonly hasBursts: boolean;
   readonly limits: LoadLimits;
@@ -92,7 +89,7 @@ export const defaultLoadOptions: LoadOptions = {
   // The rate of the systems that the cost model is fitted to.
   nominalRate: 50_000,
   saturates: false,
-  cohort: 1024,
+  cohortMax: Number.POSITIVE_INFINITY,
   hasBursts: false,
   limits: { messagesMax: 100_000, timersMax: 2_000, workMax: 5_000_000 },
 };
@@ -139,14 +136,16 @@ export function* measureLoadTimeSliced(
   if (run.fault !== null) return err(run.fault);
   const isInterrupted = yield;
   const isUsable = saturates && answered === issued && !isInterrupted;
-  const tickCounts = isUsable ? yield* saturatedCounts(deployment, run, options) : {};
+  const path = mostFrequent(hasBursts ? pathsOfWarmup : run.paths);
+  const cohort = Math.min(options.cohortMax, cohortOn(path));
+  const tickCounts = isUsable ? yield* saturatedCounts(deployment, run, cohort, options) : {};
   return ok({
     commands: issued,
     answered,
     ...run.counter.members(issued),
     keys: run.counter.keys(),
     ...tickCounts,
-    path: mostFrequent(hasBursts ? pathsOfWarmup : run.paths),
+    path,
     brokenDependencies: run.brokenDependencies.map(describeBrokenDependency),
     commandsLeftOut: options.commands - issued,
     isNominal: false,
@@ -161,7 +160,8 @@ const saturatedWorkFactor = 4;
 function* saturatedCounts(
   { program, clients: few }: Deployment,
   run: LoadRun,
-  { functions, cohort, limits: { workMax } }: LoadOptions,
+  cohort: number,
+  { functions, limits: { workMax } }: LoadOptions,
 ): ReturnType<typeof countTicks> {
   const read = new Set(program.roles.flatMap(({ clauses }) => clauses.flatMap(namesReadBy)));
   // The work of a program that lists its clients depends on their number.
@@ -174,6 +174,14 @@ function* saturatedCounts(
   const clients = isFixed ? few : many;
   const options = { clients, functions, measure: false, countsBlocks: true, limits };
   return yield* countTicks(yield* deployTimeSliced(program, options), run.started());
+}
+
+/** The requests in flight at the peak, and the most processes at which they queue at a time. */
+const peak = { requests: 4096, queuesMax: 4 };
+
+/** Spreads the requests over the processes on their path. More partitions get smaller batches, not fewer. */
+function cohortOn(path: CriticalPath | null): number {
+  return Math.ceil(peak.requests / Math.min(peak.queuesMax, path?.processes.length ?? 1));
 }
 
 /** The chain of messages that led from a client's command to a message. */

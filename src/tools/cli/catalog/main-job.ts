@@ -29,7 +29,7 @@ export const mainCommands: readonly CommandSpec[] = [
       'cost',
       'machines',
       'target',
-      { name: 'clients', detail: 'to plan for (default: enough to saturate)' },
+      { name: 'clients', detail: 'to plan for (default: the peak)' },
       'tolerate',
       'set',
       { name: 'out', detail: 'the plan' },
@@ -38,7 +38,6 @@ export const mainCommands: readonly CommandSpec[] = [
     advanced: ['verbose', 'no-save', { name: 'seed', detail: 'in profiling the workload' }],
     groups: [loading, planning],
     examples: [
-      'optimize paxos.ir',
       'optimize paxos.ir --machines 20 --set f=2 --out plan.json',
       'optimize paxos.ir --clients 16 --via http',
       'optimize seats.ts --tolerate 1 --target 50k',
