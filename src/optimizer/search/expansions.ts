@@ -20,7 +20,7 @@ import { withBusiestMembers } from '../extract/busiest-members.ts';
 import { type Measured, roleLoads } from '../extract/component-load.ts';
 import { batchesInputs, timeOf } from '../extract/cost-model.ts';
 import { batcherCount, groupCount } from '../extract/count.ts';
-import { checkedPrediction, predict } from '../extract/predict.ts';
+import { checkedPrediction } from '../extract/predict.ts';
 import { heaviestShare } from '../extract/skew.ts';
 import {
   type ServiceRule,
@@ -195,8 +195,7 @@ class Expander {
     report(request, 'measure', `${program.name}, ${shapeName(labelsOf({ terms }))}`);
     const saturates = hasTicks(this.#original.profile);
     const hasBursts = batchesInputs(request.model) && services.length > 0;
-    const cohortMax = cohortMaxOf(this.#original, request);
-    const found = await measureWorkload(program, { ...request, saturates, hasBursts, cohortMax });
+    const found = await measureWorkload(program, { ...request, saturates, hasBursts });
     // A profile without ticks would seem far cheaper than one with them.
     if (found.kind === 'err' || hasTicks(found.value) !== saturates) {
       return request.signal?.aborted
@@ -230,15 +229,6 @@ class Expander {
 /** Checks whether a program can have buckets. One without a log needs their templates in its text. */
 function canMove({ written, library }: Checked): boolean {
   return library.templates.has('handover') && bucketsOf(written, {}).kind === 'ok';
-}
-
-/** The longest time for which one cohort occupies the original's bottleneck, in microseconds. */
-const cohortUs = 10_000;
-
-/** Clients accept a limited latency, so fewer expensive commands travel together than cheap ones. */
-function cohortMaxOf(original: Measured, { model }: OptimizeRequest): number {
-  const { periodUs } = predict(original, { ...model, load: {} });
-  return Math.ceil(cohortUs / periodUs);
 }
 
 function hasTicks({ saturated = {} }: MeasuredLoad): boolean {

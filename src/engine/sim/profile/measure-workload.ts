@@ -24,7 +24,6 @@ interface MeasureOptions {
   readonly signal?: AbortSignal;
   readonly saturates?: boolean;
   readonly hasBursts?: boolean;
-  readonly cohortMax?: number;
 }
 
 /**
@@ -53,14 +52,7 @@ export const measuredRoleClausesMax = 5_000;
  */
 export async function measureWorkload(
   program: Program,
-  {
-    seed,
-    functions,
-    signal,
-    saturates = false,
-    hasBursts = false,
-    cohortMax = defaultLoadOptions.cohortMax,
-  }: MeasureOptions,
+  { seed, functions, signal, saturates = false, hasBursts = false }: MeasureOptions,
 ): Promise<Result<MeasuredLoad, readonly Diagnostic[]>> {
   const { name, roles, workload } = program;
   if (workload === null) return err([planMessages.report('PL0001', undefined, { program: name })]);
@@ -76,7 +68,6 @@ export async function measureWorkload(
     functions,
     saturates,
     hasBursts,
-    cohortMax,
   };
   if (isTooLong) return ok(nominalLoad(program, options.commands));
   const profile = await runTimeSliced(measureLoadTimeSliced(program, options), signal);

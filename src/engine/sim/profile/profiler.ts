@@ -51,8 +51,6 @@ export interface LoadOptions {
    * Whether to add the counts of a saturated run, for which every role is compiled a second time.
    */
   readonly saturates: boolean;
-  /** The most commands that travel together in that run. */
-  readonly cohortMax: number;
   /** Whether many clients send at once, so that batchers have something to batch. */
   readonly hasBursts: boolean;
   readonly limits: LoadLimits;
@@ -89,7 +87,6 @@ export const defaultLoadOptions: LoadOptions = {
   // The rate of the systems that the cost model is fitted to.
   nominalRate: 50_000,
   saturates: false,
-  cohortMax: Number.POSITIVE_INFINITY,
   hasBursts: false,
   limits: { messagesMax: 100_000, timersMax: 2_000, workMax: 5_000_000 },
 };
@@ -137,8 +134,9 @@ export function* measureLoadTimeSliced(
   const isInterrupted = yield;
   const isUsable = saturates && answered === issued && !isInterrupted;
   const path = mostFrequent(hasBursts ? pathsOfWarmup : run.paths);
-  const cohort = Math.min(options.cohortMax, cohortOn(path));
-  const tickCounts = isUsable ? yield* saturatedCounts(deployment, run, cohort, options) : {};
+  const tickCounts = isUsable
+    ? yield* saturatedCounts(deployment, run, cohortOn(path), options)
+    : {};
   return ok({
     commands: issued,
     answered,
