@@ -5,6 +5,7 @@ import { nodeModel } from '../../cost-models/index.ts';
 import { defined } from '../../src/base/assert.ts';
 import { measureWorkload } from '../../src/engine/sim/profile/measure-workload.ts';
 import { type OptimizeOptions, optimize, type PlanDocument } from '../../src/index.ts';
+import { readPlan } from '../../src/language/plan/codec.ts';
 import { hostsOf } from '../../src/language/plan/machines.ts';
 import { programOf, shippedSource } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
@@ -12,7 +13,9 @@ import { soak } from '../support/tiers.ts';
 async function planOf(name: string, options: OptimizeOptions = {}): Promise<PlanDocument> {
   const result = await optimize(shippedSource(name), options);
   if (result.kind === 'err') throw new Error(result.error.map(({ message }) => message).join('\n'));
-  return result.value.document;
+  const { document } = result.value;
+  expect(readPlan(JSON.stringify(document), 'plan.json')).toMatchObject({ kind: 'ok' });
+  return document;
 }
 
 function gainOf({ original, plan }: PlanDocument): number {

@@ -12,7 +12,7 @@ import {
   describeRoles,
   type RoleDescription,
 } from './describe.ts';
-import type { Deployment, PlanDocument } from './document.ts';
+import { type Deployment, GATEWAY, type PlanDocument } from './document.ts';
 import {
   fewestMachines,
   findMisplaced,
@@ -100,7 +100,7 @@ function deploymentDifferences(
     ...differences(`${field}.roles`, roles.map(comparedFields), described.map(comparedFields)),
   ];
   const names = described.map((role) => role.name);
-  if (!names.includes(predicted.bottleneck)) {
+  if (![...names, GATEWAY].includes(predicted.bottleneck)) {
     found.push({
       field: `${field}.predicted.bottleneck`,
       found: formatValue(predicted.bottleneck),

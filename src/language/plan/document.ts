@@ -15,6 +15,9 @@ export const PLAN_SCHEMA = 'compart/plan@1';
 /** The compiler's version. A test checks that it matches package.json. */
 export const VERSION = '0.1.0';
 
+/** The bottleneck of a deployment whose only HTTP gateway is busier than any role. */
+export const GATEWAY = 'gateway';
+
 export interface PlanDocument {
   readonly schema: typeof PLAN_SCHEMA;
   /** The version of the compiler that wrote the document. */
@@ -239,7 +242,7 @@ export interface Prediction {
   readonly latencyMs?: number;
   /** The price of all machines, in dollars per hour. */
   readonly dollarsPerHour?: number;
-  /** The role with the most work on that host. */
+  /** The role with the most work on that host, or `GATEWAY`. */
   readonly bottleneck: string;
 }
 

@@ -3,13 +3,14 @@
 import { counted } from '../../base/counted.ts';
 import { rate } from '../../base/figures.ts';
 import { BUCKETS_RULE } from '../ir/design.ts';
-import type {
-  Assessment,
-  BlockedRewrite,
-  FrontierPoint,
-  LogStatus,
-  Objective,
-  PlanDocument,
+import {
+  type Assessment,
+  type BlockedRewrite,
+  type FrontierPoint,
+  GATEWAY,
+  type LogStatus,
+  type Objective,
+  type PlanDocument,
 } from './document.ts';
 import { nodeCount, sharesHosts } from './machines.ts';
 
@@ -163,6 +164,9 @@ export function whyUnchanged(document: PlanDocument): string | null {
   if (document.requirements !== undefined && (cost.target ?? cost.latencyMs) !== undefined) {
     return 'The program meets the requirements as it is.';
   }
+  if (cost.via === 'http' && original.predicted.bottleneck === GATEWAY) {
+    return 'The HTTP gateway is the bottleneck, and no rewrite relieves it. The client library needs none.';
+  }
   const within = frontier.filter(({ machines }) => isWithinLimit(machines, cost));
   const gain = (within.at(-1)?.throughput ?? 0) / original.predicted.throughput;
   // A smaller gain would be printed as 1.00x.
@@ -179,4 +183,22 @@ export function whyUnchanged(document: PlanDocument): string | null {
     return `${fastest} A smaller one, with ${chosenGain.toFixed(2)}x, is within the cost model's error of both that plan and the original.`;
   }
   return `${fastest} That gain is within the error of the cost model.`;
+}
+
+/** Names the load that a plan is for, and its break-even point. Empty if there is nothing to say. */
+export function loadTexts({
+  cost: { clients, via },
+  breakEvenClients,
+  plan,
+}: PlanDocument): readonly string[] {
+  const requests = (count: number): string => counted(count, 'concurrent request');
+  const load = clients === undefined ? 'the peak' : requests(clients);
+  const gateway = sharesHosts(plan)
+    ? ' over HTTP'
+    : ' over HTTP, with one more host for the gateway';
+  const own = via === undefined ? load : load + gateway;
+  if (breakEvenClients === undefined) return clients === undefined && !via ? [] : [own];
+  if (breakEvenClients === 1) return [`${own}; the plan is not slower at any load`];
+  const rounded = Number(breakEvenClients.toPrecision(2));
+  return [`${own}; the plan beats the original from about ${requests(rounded)} on`];
 }

@@ -18,6 +18,7 @@ import { sum } from '../../base/collections.ts';
 import { compareArrays, compareNumbers, compareStrings } from '../../base/order.ts';
 import { bestTrees, bestTreesByClass, type TreeCosts } from '../../egraph/extract/best-trees.ts';
 import type { ClassId } from '../../egraph/ids.ts';
+import { machinesOf } from '../../language/ir/size.ts';
 import type { SharedHosts } from '../../language/plan/machines.ts';
 import { gatewayTimeOf } from './cost-model.ts';
 import { type Cut, type Leaf, type PlanTable, periodOf, type RoleTable } from './plan-table.ts';
@@ -121,6 +122,11 @@ export function cheapestForest(table: PlanTable, period: number): PlanForest | n
   if (trees.length < choices.length) return null;
   const forest = forestOf(table, trees);
   return forest.period <= period ? forest : null;
+}
+
+/** Returns the number of nodes, which exceeds that of the machines if hosts are shared. */
+export function nodesOf({ shared, table, machines }: PlanForest): number {
+  return shared ? machinesOf(table.searched.base) : machines;
 }
 
 export function leavesOfTree(tree: PlanTree): readonly PlacedLeaf[] {

@@ -7,9 +7,10 @@
  * travel together.
  */
 
+import { memoized } from '../../base/memoized.ts';
 import { sortedBy } from '../../base/order.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
-import type { PlanForest } from './cheapest-plan.ts';
+import { nodesOf, type PlanForest } from './cheapest-plan.ts';
 import type { PlanTable } from './plan-table.ts';
 import { type Forecast, predictForest } from './predict.ts';
 import { type ParetoFront, paretoFrontTimeSliced, sweep } from './throughput.ts';
@@ -21,15 +22,15 @@ export function waitOf(forest: PlanForest): number {
 }
 
 /** Returns the picoseconds per command under the planned load. */
-export function loadedPeriodOf(forest: PlanForest): number {
-  return forest.period + waitOf(forest);
-}
+export const loadedPeriodOf: (forest: PlanForest) => number = memoized(
+  (forest: PlanForest) => forest.period + waitOf(forest),
+);
 
 /**
- * Returns the Pareto front under the planned load. The response time is no sum over components, so
- * the candidates are each table's own front at the peak.
+ * Returns the plans that compete under the planned load. The response time is no sum over
+ * components, so they are each table's own front at the peak.
  */
-export function* loadedFront(
+export function* loadedCandidates(
   tables: readonly PlanTable[],
   machinesMax: number,
 ): TimeSliced<ParetoFront> {
@@ -38,26 +39,33 @@ export function* loadedFront(
     const periods = sweep([table], machinesMax);
     fronts.push(yield* paretoFrontTimeSliced(periods, machinesMax, machinesMax));
   }
-  const rated = fronts
-    .flatMap(({ points }) => points)
-    .map((forest) => ({ forest, period: loadedPeriodOf(forest) }));
-  const fastestFirst = sortedBy(rated, ({ period }) => period);
-  const points: PlanForest[] = [];
-  for (const { forest } of fastestFirst) {
-    if (forest.machines < (points[0]?.machines ?? Infinity)) points.unshift(forest);
-  }
+  const points = fronts.flatMap((front) => front.points);
   return { points, complete: fronts.every(({ complete }) => complete) };
 }
 
-/** Returns the smallest point of the front that is within `tolerance` of the fastest under the cap. */
+/** Returns the Pareto front of the candidates under the planned load, by ascending machines. */
+export function loadedFront(candidates: readonly PlanForest[]): readonly PlanForest[] {
+  const front: PlanForest[] = [];
+  for (const forest of sortedBy(candidates, loadedPeriodOf)) {
+    if (forest.machines < (front[0]?.machines ?? Infinity)) front.unshift(forest);
+  }
+  return front;
+}
+
+/**
+ * Returns the smallest candidate within `tolerance` of the fastest under the cap. Of several on as many
+ * machines, it takes the one with the fewest nodes, and then the fastest.
+ */
 export function smallestNearFastest(
-  front: readonly PlanForest[],
+  candidates: readonly PlanForest[],
   machinesMax: number,
   tolerance: number,
 ): PlanForest | null {
-  const allowed = front.filter(({ machines }) => machines <= machinesMax);
+  const fitting = candidates.filter(({ machines }) => machines <= machinesMax);
+  const allowed = sortedBy(fitting, loadedPeriodOf);
   const shortest = Math.min(...allowed.map(loadedPeriodOf));
-  return allowed.find((forest) => loadedPeriodOf(forest) <= shortest * (1 + tolerance)) ?? null;
+  const near = allowed.filter((forest) => loadedPeriodOf(forest) <= shortest * (1 + tolerance));
+  return sortedBy(sortedBy(near, nodesOf), ({ machines }) => machines)[0] ?? null;
 }
 
 /** Returns the fewest concurrent requests with which the plan is faster, or null if it stays slower. */

@@ -6,13 +6,13 @@
 import { at } from '../../base/assert.ts';
 import { compareNumbers, sorted, sortedBy } from '../../base/order.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
-import { groupsOf, machinesOf } from '../../language/ir/size.ts';
+import { groupsOf } from '../../language/ir/size.ts';
 import type { Objective } from '../../language/plan/document.ts';
 import { maximizesThroughput } from '../../language/plan/wording.ts';
 import { baselineOf } from './baseline.ts';
-import type { PlanForest } from './cheapest-plan.ts';
+import { nodesOf, type PlanForest } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
-import { loadedFront, smallestNearFastest } from './concurrency.ts';
+import { loadedCandidates, loadedFront, smallestNearFastest } from './concurrency.ts';
 import { type CostModel, toleranceOf } from './cost-model.ts';
 import { type LatencyRanking, searchByLatencyTimeSliced } from './latency.ts';
 import { originalForest } from './place.ts';
@@ -96,20 +96,21 @@ export function* extractPlan(
   const isAtPeak = request.model.load?.clients === undefined;
   const { points, complete } = isAtPeak
     ? yield* paretoFrontTimeSliced(periodSweep, FRONT_FACTOR * machinesMax, machinesMax)
-    : yield* loadedFront(tables, machinesMax);
+    : yield* loadedCandidates(tables, machinesMax);
   const kept = request.latencyMs === undefined ? baseline.period : Infinity;
   const periodMax = request.target === null ? kept : PICOSECONDS_PER_SECOND / request.target;
   const problem = { tables, request, machinesMax, periodMax, periodSweep, front: points };
   const { best, optimal, latencyBinds = false } = yield* chooseWithinLatency(problem);
   const isInterrupted = yield;
   const forest = best ?? originalForest(at(tables, 0));
+  const front = isAtPeak ? points : loadedFront(points);
   const gap = isAtPeak ? placementGap(tables, forest) : 0;
   return {
     table: forest.table,
     request,
     machinesMax,
     isCapped: isCapped(request),
-    front: best === null ? points : withPlan(points, best),
+    front: best === null || !isAtPeak ? front : withPlan(front, best),
     pointsLeftOut: !complete,
     interrupted: isInterrupted,
     forest,
@@ -150,6 +151,7 @@ interface Problem {
   /** The picoseconds per command of the target, or else those to keep. */
   readonly periodMax: number;
   readonly periodSweep: Sweep;
+  /** The Pareto front at the peak. For a number of clients, each table's own. */
   readonly front: readonly PlanForest[];
 }
 
@@ -271,8 +273,6 @@ function simplestPlan(
   const found = fastestWithin(sweep(tables, machines), machines);
   const fastest = cheapestPlan(tables, Math.min(slowest, found?.period ?? slowest));
   if (fastest?.shared === undefined) return fastest;
-  const nodesOf = (forest: PlanForest): number =>
-    forest.shared ? machinesOf(forest.table.searched.base) : forest.machines;
   const others = enough.filter(({ table }) => (table.extras ?? 0) <= fewestExtras);
   return at(sortedBy([fastest, ...others], nodesOf), 0);
 }

@@ -9,7 +9,7 @@ import { sortedBy } from '../../base/order.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { machinesOf } from '../../language/ir/size.ts';
-import type { Prediction } from '../../language/plan/document.ts';
+import { GATEWAY, type Prediction } from '../../language/plan/document.ts';
 import type { CriticalPath } from '../../language/plan/load-profile.ts';
 import { lowerPlacement } from '../../language/plan/lower.ts';
 import type { PlanForest } from './cheapest-plan.ts';
@@ -115,7 +115,7 @@ interface ForecastInput {
 
 function forecast(input: ForecastInput): Forecast {
   const { times, model, machines, host, hostCosts } = input;
-  const gateway = { role: 'gateway', microseconds: gatewayTimeOf(model) };
+  const gateway = { role: GATEWAY, microseconds: gatewayTimeOf(model) };
   const busiest =
     host ??
     at(

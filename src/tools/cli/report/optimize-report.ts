@@ -25,6 +25,7 @@ import {
   isChanged,
   isPassedOver,
   isWithinLimit,
+  loadTexts,
   logCondition,
   originalFits,
   relaxationText,
@@ -284,20 +285,6 @@ function predictionTable(
     minColumns: head.length - others.length,
   });
   return shown > head.length ? lines : [...lines, ...wrap(bottleneck, columns)];
-}
-
-/** States the load that the figures are for, and from which load on the plan pays. */
-function loadTexts({ cost: { clients, via }, breakEvenClients, plan }: PlanDocument) {
-  const requests = (count: number): string => counted(count, 'concurrent request');
-  const load = clients === undefined ? 'the peak' : requests(clients);
-  const gateway = sharesHosts(plan)
-    ? ' over HTTP'
-    : ' over HTTP, with one more host for the gateway';
-  const own = via === undefined ? load : load + gateway;
-  if (breakEvenClients === undefined) return clients === undefined && !via ? [] : [own];
-  if (breakEvenClients === 1) return [`${own}; the plan is not slower at any load`];
-  const rounded = Number(breakEvenClients.toPrecision(2));
-  return [`${own}; the plan beats the original from about ${requests(rounded)} on`];
 }
 
 function rewritesText({ trace, declined }: PlanDocument, verbose: boolean): string {

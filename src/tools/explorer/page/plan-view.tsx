@@ -10,6 +10,7 @@ import {
   failureText,
   gainText,
   isChanged,
+  loadTexts,
   meetsRequest,
   sharingText,
   whyUnchanged,
@@ -39,6 +40,7 @@ export function PlanView({ plan, argument }: ViewProps) {
     <>
       <p class="lead">
         <Prose text={explanation(plan)} />{' '}
+        {loadTexts(plan).map((text) => `It is planned for ${text}. `)}
         {plan.blocked.length > 0 && <a href="#blocked">See what blocks a better plan.</a>}
       </p>
       {plan.plan.traffic === undefined && (
