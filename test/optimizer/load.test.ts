@@ -46,8 +46,13 @@ test('no rewrite helps behind a single gateway', async () => {
 });
 
 test('sixteen HTTP clients of Paxos get three hosts and no rewrite', soak, async () => {
-  const document = await planOf('paxos', { load: { clients: 16, via: 'http' } });
+  const load = { clients: 16, via: 'http' } as const;
+  const document = await planOf('paxos', { load });
   expect(document).toMatchObject({ shape: 'direct', plan: { machines: 3 } });
+  // The alternatives are the best for this load, and not those for the peak.
+  const groups = await planOf('paxos', { load, alternative: 'groups' });
+  const listed = document.alternatives?.find(({ name }) => name === 'groups');
+  expect(listed?.machines).toBe(groups.plan.machines);
 });
 
 test('the leaders of Paxos have hosts of their own, and the standbys do not', soak, async () => {

@@ -8,7 +8,7 @@ import type { Alternative } from '../../language/plan/document.ts';
 import { maximizesThroughput } from '../../language/plan/wording.ts';
 import { summaryOfForest } from '../extract/build-document.ts';
 import { leavesOfTree } from '../extract/cheapest-plan.ts';
-import { waitOf } from '../extract/concurrency.ts';
+import { loadedCandidates, smallestNearFastest, waitOf } from '../extract/concurrency.ts';
 import { type Extracted, PICOSECONDS_PER_SECOND } from '../extract/extract.ts';
 import { originalForest } from '../extract/place.ts';
 import { bestOf } from './bound.ts';
@@ -42,7 +42,7 @@ export function* alternativesOf({
     for (const kinds of first.ideal === null ? kindSets : [[]]) {
       const isInterrupted = yield;
       if (isInterrupted) return [];
-      add(bestOfShape(same, kinds, extracted));
+      add(yield* bestOfShape(same, kinds, extracted));
     }
     add(boundOf(first, extracted));
   }
@@ -67,14 +67,18 @@ function subsumes(simpler: Alternative, larger: Alternative): boolean {
 }
 
 /** Returns the best plan of branches with the same labels, or null if it uses none of the wanted kinds. */
-function bestOfShape(
+function* bestOfShape(
   branches: readonly CostedBranch[],
   kinds: readonly string[],
   extracted: Extracted,
-): Alternative | null {
+): TimeSliced<Alternative | null> {
   const { labels } = at(branches, 0);
   const tables = branches.flatMap((each) => tablesOfShape(each, [...labels, ...kinds]));
-  const forest = bestOf(tables, extracted);
+  const { request, machinesMax } = extracted;
+  const forest =
+    request.model.load?.clients === undefined
+      ? bestOf(tables, extracted)
+      : smallestNearFastest((yield* loadedCandidates(tables, machinesMax)).points, machinesMax, 0);
   if (forest === null) return null;
   const name = shapeOf(labels, forest);
   if (kinds.length > 0 && name === shapeName(labels)) return null;
