@@ -30,7 +30,7 @@ test('more machines buy more groups, and no plan exceeds its limit', soak, async
     expect(plan.machines).toBeLessThanOrEqual(machinesMax);
     counts.push(plan.groups?.[0]?.count ?? 0);
   }
-  expect(counts).toEqual([2, 3, 6]);
+  expect(counts).toEqual([2, 3, 4]);
 });
 
 test(
@@ -42,11 +42,24 @@ test(
   },
 );
 
-test('reads without once travel in markers, with a certificate', soak, async () => {
-  const { trace, design, certificate } = await planOf('catalog');
+test('reads without once can travel in markers, with a certificate', soak, async () => {
+  const { trace, design, certificate } = await planOf('catalog', {
+    alternative: 'batched+markers',
+  });
   expect(trace.map(({ rule }) => rule)).toContain('read/markers');
   expect(design).toMatchObject({ catalog: { reads: catalogReads } });
   expect(certificate.verdict).toBe('certified');
+});
+
+test('the tolerance applies once, also if the smallest plan shares hosts', soak, async () => {
+  const { name, text } = loadService('catalog').source;
+  const scanning = text.replace('surveyed(id, _) weight 1', 'surveyed(id, _) weight 50');
+  const result = await optimize({ name, text: scanning });
+  if (result.kind === 'err') throw new Error('the catalog has a plan');
+  const { plan, frontier, cost, shape } = result.value.document;
+  const fastest = Math.max(...frontier.map(({ throughput }) => throughput));
+  expect(plan.predicted.throughput * (1 + (cost.tolerance ?? 0))).toBeGreaterThanOrEqual(fastest);
+  expect(shape).toBe('batched+markers');
 });
 
 test('a read that is once is declined, with the remedy', soak, async () => {

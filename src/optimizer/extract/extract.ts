@@ -230,8 +230,8 @@ function chooseByThroughput(problem: Problem): PlanForest | null {
   const root = originalForest(at(tables, 0));
   const original = Math.max(baseline, fastestWithin(periodSweep, root.machines)?.period ?? 0);
   const tolerance = toleranceOf(request.model, request.machinesMax);
-  const beatsOriginal = best.period * (1 + tolerance) < original;
-  const margin = 1 + (beatsOriginal ? toleranceBeside(best, request) : tolerance);
+  const beatsOriginal = ({ period }: PlanForest): boolean => period * (1 + tolerance) < original;
+  const margin = 1 + (beatsOriginal(best) ? toleranceBeside(best, request) : tolerance);
   const smallestNear = ({ period }: PlanForest): PlanForest => {
     // A plan with shared hosts is smaller than the original, but that is no reason to accept a slower one.
     const slowest = Math.min(period * margin, period <= original ? original : Infinity);
@@ -240,7 +240,9 @@ function chooseByThroughput(problem: Problem): PlanForest | null {
   };
   const nearBest = smallestNear(best);
   const nearThat = smallestNear(nearBest);
-  const isOriginal = fastestWithin(periodSweep, nearThat.machines - 1) === null;
+  const isSmallest = fastestWithin(periodSweep, nearThat.machines - 1) === null;
+  // With shared hosts the smallest plan may be far faster than the original, and must not stand in for it.
+  const isOriginal = isSmallest && (nearThat.shared === undefined || !beatsOriginal(nearBest));
   const keepsOriginal = isOriginal && nearThat.machines < nearBest.machines;
   const chosen = keepsOriginal ? nearThat : nearBest;
   const slowest = Math.min(best.period * margin, chosen.period <= original ? original : Infinity);

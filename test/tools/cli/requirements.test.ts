@@ -42,7 +42,7 @@ async function planned(line: string): Promise<PlanDocument & { readonly status: 
 }
 
 test('each suggested relaxation has a plan, and a smaller one has none', soak, async () => {
-  const asked = { target: 400_000, latency: 1.4 };
+  const asked = { target: 600_000, latency: 0.4 };
   const withValues = (values: object) =>
     planned(
       `voting.ir ${Object.entries({ ...asked, ...values })
@@ -143,7 +143,7 @@ test.each(['linearizable', 'convergent'])(
 );
 
 test('a class gets a log if its lifted form misses the target', soak, async () => {
-  expect(await planned('likes.ts --consistency convergent --target 400k')).toMatchObject({
+  expect(await planned('likes.ts --consistency convergent --target 600k')).toMatchObject({
     status: 0,
     consistency: expect.stringMatching(/^linearizable.*misses a requirement/),
   });
@@ -154,12 +154,12 @@ test.each(['sim', 'verify --seeds 1 --commands 1', 'run --for 1'])(
   soak,
   async (command) => {
     const withFlags = (flags: string) => runProcess(`${command} voting.ir ${flags}`.split(' '));
-    const met = await withFlags('--target 200k');
+    const met = await withFlags('--target 400k');
     expect(met).toMatchObject({
       status: 0,
       err: expect.stringMatching(/a plan on [5-9] machines/),
     });
-    const missed = await withFlags('--latency 1');
+    const missed = await withFlags('--latency 0.1');
     expect(missed).toMatchObject({ status: 1, err: expect.stringContaining('relax to --latency') });
     const err = expect.stringContaining('at least `--machines 3`');
     expect(await withFlags('--machines 1')).toMatchObject({ status: 2, err });
