@@ -65,7 +65,8 @@ test("an interrupt before the check returns the model's choice, and marks it", s
 });
 
 test.each([
-  { file: 'tickets.ir', steps: ['partition/buckets'], keepsAdvice: true },
+  { file: 'kvs-lww.ir', steps: [], keepsAdvice: true },
+  { file: 'kvs.ir', steps: ['partition/buckets'], keepsAdvice: false },
   { file: 'voting.ir', steps: [], keepsAdvice: false },
 ])('the original of $file is kept, with the record of the search', soak, async (each) => {
   benchmarkEnds(null);

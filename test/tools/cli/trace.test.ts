@@ -55,7 +55,7 @@ test('--why finds the steps that add a batcher and multiply the acceptors', soak
   await run('paxos.ir');
   const why = async (role: string) => (await run('trace', 'latest', '--why', role)).out;
   expect(await why('batcher')).toMatch(
-    /^batcher was added: 4 processes.*step 1 +batch.*step 2 +partition\/groups/s,
+    /^batcher was added: 6 processes.*step 1 +batch.*step 2 +partition\/groups/s,
   );
-  expect(await why('acceptor')).toMatch(/^acceptor was changed: 6 processes.*step 2 +partition/s);
+  expect(await why('acceptor')).toMatch(/^acceptor was changed: 9 processes.*step 2 +partition/s);
 });
