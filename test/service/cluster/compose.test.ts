@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import type { PlanDocument } from '../../../src/language/plan/document.ts';
 import { engineCache } from '../../../src/tools/cli/input/dfir-engine.ts';
 import { integration } from '../../support/tiers.ts';
 import { Clients, intact, lightLoad } from './support/clients.ts';
@@ -77,15 +78,19 @@ describe('deployments on Docker Compose', integration, () => {
     expect(await clients.finish()).toMatchObject(intact);
   });
 
-  test('the default plan serves while a member of each role is killed in each group', async () => {
+  test('the default plan serves while the hosts of all leaders and other first members are killed', async () => {
     await sandbox.run('npx optimize paxos.ir --out plan.json');
     await deployFixed();
     const token = 'local/credentials/token';
     const clients = new Clients(sandbox, 'http://127.0.0.1:8081', token, lightLoad);
     await clients.progress(100);
-    const firstMembers = (await compose('config --services')).match(/^paxos-(?!gateway).*-0$/gm);
-    expect(firstMembers).toHaveLength(8);
-    await compose(`kill ${firstMembers?.join(' ')}`);
+    const { plan }: PlanDocument = JSON.parse(await sandbox.run('cat plan.json'));
+    const killed = (plan.placement ?? []).filter(({ nodes }) =>
+      nodes.every((node) => node.endsWith(':0')),
+    );
+    const leaders = ['proposer.0:0', 'proposer.1:0', 'proposer.2:0'];
+    expect(killed.flatMap(({ nodes }) => nodes)).toEqual(expect.arrayContaining(leaders));
+    await compose(`kill ${killed.map(({ machine }) => `paxos-host-${machine}`).join(' ')}`);
     await clients.progress(100);
     expect(await clients.finish()).toMatchObject(intact);
   });

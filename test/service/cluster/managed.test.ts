@@ -34,7 +34,8 @@ async function operate(sandbox: Sandbox): Promise<void> {
   expect(await follow(sandbox, 'managed-resize')).toContain('runs in 2 groups');
   expect(await sets()).toEqual(['store-controller', 'store-host']);
   // Each node of this plan needs a machine to itself.
-  const apart = await sandbox.run(`npx optimize store.ir --machines 5 --no-partition --out five.json
+  const apart =
+    await sandbox.run(`npx optimize store.ir --machines 5 --alternative batched --out five.json
     cluster/admin.sh apply - < five.json`);
   expect(apart).toContain('runs in 1 group');
   expect(await sets()).toEqual([
