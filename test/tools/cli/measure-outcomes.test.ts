@@ -5,6 +5,7 @@ import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import type { PlanDocument } from '../../../src/language/plan/document.ts';
 import { measureCapacity } from '../../../src/service/measure/capacity.ts';
 import type { HistoryVerdict } from '../../../src/service/measure/load-protocol.ts';
+import { servicePath } from '../../support/services.ts';
 import { soak } from '../../support/tiers.ts';
 import { freshFolder, run } from './support.ts';
 
@@ -66,9 +67,9 @@ test("an interrupt before the check returns the model's choice, and marks it", s
 
 test.each([
   { file: 'kvs-lww.ir', steps: [], keepsAdvice: true },
-  { file: 'kvs.ir', steps: ['partition/buckets'], keepsAdvice: false },
+  { file: servicePath('accounts'), steps: ['partition/buckets'], keepsAdvice: false },
   { file: 'voting.ir', steps: [], keepsAdvice: false },
-])('the original of $file is kept, with the record of the search', soak, async (each) => {
+])('the original of program %# is kept, with the record of the search', soak, async (each) => {
   benchmarkEnds(null);
   const predicted = (await optimized(each.file)).document;
   const { document } = await optimized(each.file, '--measure');

@@ -193,12 +193,12 @@ describe('in Chromium', integration, () => {
   });
 
   test('an axis of few machines has each number once', async () => {
-    await cli('explore', 'kvs.ir', '--machines', '1', '--out', 'small.html');
+    await cli('explore', 'kvs.ir', '--out', 'small.html');
     await open('small.html');
     await show('Trade-offs');
     await see('machines', page.locator('.chart'));
     const labels = await page.locator('.chart text').allTextContents();
-    expect(labels.filter((text) => /^[1-9]$/.test(text))).toEqual(['1', '2']);
+    expect(labels.filter((text) => /^[1-9]$/.test(text))).toEqual(['1', '2', '3']);
   });
 
   test('the designs of a replicated role are described in words', async () => {
