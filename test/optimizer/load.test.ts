@@ -7,6 +7,7 @@ import { measureWorkload } from '../../src/engine/sim/profile/measure-workload.t
 import { type OptimizeOptions, optimize, type PlanDocument } from '../../src/index.ts';
 import { readPlan } from '../../src/language/plan/codec.ts';
 import { hostsOf } from '../../src/language/plan/machines.ts';
+import { loadTexts } from '../../src/language/plan/wording.ts';
 import { programOf, shippedSource } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
 
@@ -53,6 +54,17 @@ test('sixteen HTTP clients of Paxos get three hosts and no rewrite', soak, async
   const groups = await planOf('paxos', { load, alternative: 'groups' });
   const listed = document.alternatives?.find(({ name }) => name === 'groups');
   expect(listed?.machines).toBe(groups.plan.machines);
+});
+
+test('the lowest latency needs no groups and no pass', soak, async () => {
+  const { trace, search } = await planOf('paxos', { objective: 'latency' });
+  expect(trace.map(({ rule }) => rule)).toEqual(['partition/buckets']);
+  expect(search.placementGap).toBeUndefined();
+});
+
+test('the report says if a plan has more gateways than its original', soak, async () => {
+  const document = await planOf('raft', { load: { via: 'http' } });
+  expect(loadTexts(document)[0]).toContain(`each of the plan's ${document.plan.processes} hosts`);
 });
 
 test('the leaders of Paxos have hosts of their own, and the standbys do not', soak, async () => {

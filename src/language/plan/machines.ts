@@ -32,6 +32,11 @@ export const zonesMax = 32;
 /** Up to this many HTTP connections all go to the first host. They leave its core idle time. */
 export const fewConnections = 32;
 
+/** Returns how many of these shared hosts serve HTTP. Without a number of clients, the load is the peak. */
+export function gatewaysOn(hosts: number, clients: number = Infinity): number {
+  return clients <= fewConnections ? 1 : hosts;
+}
+
 /** One node of a role. All numbers start at 0. */
 export interface PlacedNode {
   readonly role: string;

@@ -12,7 +12,7 @@ import {
   type Objective,
   type PlanDocument,
 } from './document.ts';
-import { nodeCount, sharesHosts } from './machines.ts';
+import { gatewaysOn, nodeCount, sharesHosts } from './machines.ts';
 
 /** Returns false if the plan is the original, apart from its buckets, with a host for each node. */
 export function isChanged({ trace, plan }: Pick<PlanDocument, 'trace' | 'plan'>): boolean {
@@ -164,8 +164,11 @@ export function whyUnchanged(document: PlanDocument): string | null {
   if (document.requirements !== undefined && (cost.target ?? cost.latencyMs) !== undefined) {
     return 'The program meets the requirements as it is.';
   }
+  if (cost.alternative !== undefined) {
+    return `The search was restricted to \`${cost.alternative}\`. No such plan within the machine limit improves on the original.`;
+  }
   if (cost.via === 'http' && original.predicted.bottleneck === GATEWAY) {
-    return 'The HTTP gateway is the bottleneck, and no rewrite relieves it. The client library needs none.';
+    return 'The HTTP gateway is the bottleneck, and no rewrite relieves it. Run more gateways, or use the client library.';
   }
   const within = frontier.filter(({ machines }) => isWithinLimit(machines, cost));
   const gain = (within.at(-1)?.throughput ?? 0) / original.predicted.throughput;
@@ -173,6 +176,8 @@ export function whyUnchanged(document: PlanDocument): string | null {
   const hasFasterPlan = maximizesThroughput(cost) && gain >= 1.005;
   if (!hasFasterPlan) {
     if (blocked.length > 0 || search.stop !== 'saturated') return null;
+    if (cost.objective === 'latency') return 'No rewrite lowers the latency.';
+    if (!maximizesThroughput(cost)) return 'No plan keeps this throughput on fewer machines.';
     return `No rewrite helps under this cost model and machine limit. \`trace --why-not ${original.predicted.bottleneck}\` says why.`;
   }
   const fastest = `The fastest plan is predicted to give ${gain.toFixed(2)}x.`;
@@ -185,6 +190,15 @@ export function whyUnchanged(document: PlanDocument): string | null {
   return `${fastest} That gain is within the error of the cost model.`;
 }
 
+/** Says where the prediction has its gateways. More of them can be the whole gain of a plan. */
+function gatewaysText(plan: PlanDocument['plan'], clients: number | undefined): string {
+  if (!sharesHosts(plan)) return 'with one more host for the gateway';
+  const gateways = gatewaysOn(plan.processes ?? 1, clients);
+  return gateways === 1
+    ? 'with the gateway on one of the hosts'
+    : `with a gateway on each of the plan's ${gateways} hosts, but only one for the original`;
+}
+
 /** Names the load that a plan is for, and its break-even point. Empty if there is nothing to say. */
 export function loadTexts({
   cost: { clients, via },
@@ -193,10 +207,7 @@ export function loadTexts({
 }: PlanDocument): readonly string[] {
   const requests = (count: number): string => counted(count, 'concurrent request');
   const load = clients === undefined ? 'the peak' : requests(clients);
-  const gateway = sharesHosts(plan)
-    ? ' over HTTP'
-    : ' over HTTP, with one more host for the gateway';
-  const own = via === undefined ? load : load + gateway;
+  const own = via === undefined ? load : `${load} over HTTP, ${gatewaysText(plan, clients)}`;
   if (breakEvenClients === undefined) return clients === undefined && !via ? [] : [own];
   if (breakEvenClients === 1) return [`${own}; the plan is not slower at any load`];
   const rounded = Number(breakEvenClients.toPrecision(2));

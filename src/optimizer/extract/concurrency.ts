@@ -7,10 +7,12 @@
  * travel together.
  */
 
+import { at } from '../../base/assert.ts';
 import { memoized } from '../../base/memoized.ts';
 import { sortedBy } from '../../base/order.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
 import { nodesOf, type PlanForest } from './cheapest-plan.ts';
+import { groupGainMin } from './cost-model.ts';
 import type { PlanTable } from './plan-table.ts';
 import { type Forecast, predictForest } from './predict.ts';
 import { type ParetoFront, paretoFrontTimeSliced, sweep } from './throughput.ts';
@@ -54,7 +56,7 @@ export function loadedFront(candidates: readonly PlanForest[]): readonly PlanFor
 
 /**
  * Returns the smallest candidate within `tolerance` of the fastest under the cap. Of several on as many
- * machines, it takes the one with the fewest nodes, and then the fastest.
+ * machines, it takes the one with the fewest nodes, unless more gain `groupGainMin`.
  */
 export function smallestNearFastest(
   candidates: readonly PlanForest[],
@@ -63,9 +65,17 @@ export function smallestNearFastest(
 ): PlanForest | null {
   const fitting = candidates.filter(({ machines }) => machines <= machinesMax);
   const allowed = sortedBy(fitting, loadedPeriodOf);
-  const shortest = Math.min(...allowed.map(loadedPeriodOf));
-  const near = allowed.filter((forest) => loadedPeriodOf(forest) <= shortest * (1 + tolerance));
-  return sortedBy(sortedBy(near, nodesOf), ({ machines }) => machines)[0] ?? null;
+  const near = nearFirst(allowed, tolerance);
+  const fewest = Math.min(...near.map(({ machines }) => machines));
+  const smallest = near.filter(({ machines }) => machines === fewest);
+  return sortedBy(nearFirst(smallest, groupGainMin), nodesOf)[0] ?? null;
+}
+
+/** Returns the plans whose period exceeds the first one's by at most this fraction. */
+function nearFirst(plans: readonly PlanForest[], fraction: number): readonly PlanForest[] {
+  return plans.filter(
+    (each) => loadedPeriodOf(each) <= loadedPeriodOf(at(plans, 0)) * (1 + fraction),
+  );
 }
 
 /** Returns the fewest concurrent requests with which the plan is faster, or null if it stays slower. */

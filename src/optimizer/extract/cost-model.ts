@@ -141,3 +141,6 @@ export function gatewayTimeOf({ load, httpMicroseconds = 0 }: CostModel): number
 export function batchesInputs({ work }: CostModel): boolean {
   return work.batch > 0;
 }
+
+/** The gain that pays for further groups. They run the same code, so the model's errors cancel. */
+export const groupGainMin = 0.05;

@@ -13,7 +13,7 @@ import { baselineOf } from './baseline.ts';
 import { nodesOf, type PlanForest } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
 import { loadedCandidates, loadedFront, smallestNearFastest } from './concurrency.ts';
-import { type CostModel, toleranceOf } from './cost-model.ts';
+import { type CostModel, groupGainMin, toleranceOf } from './cost-model.ts';
 import { type LatencyRanking, searchByLatencyTimeSliced } from './latency.ts';
 import { originalForest } from './place.ts';
 import type { PlanTable } from './plan-table.ts';
@@ -104,7 +104,7 @@ export function* extractPlan(
   const isInterrupted = yield;
   const forest = best ?? originalForest(at(tables, 0));
   const front = isAtPeak ? points : loadedFront(points);
-  const gap = isAtPeak ? placementGap(tables, forest) : 0;
+  const gap = isAtPeak && request.objective !== 'latency' ? placementGap(tables, forest) : 0;
   return {
     table: forest.table,
     request,
@@ -249,9 +249,6 @@ function chooseByThroughput(problem: Problem): PlanForest | null {
   return simplestPlan(tables, chosen.machines, Math.max(slowest, chosen.period));
 }
 
-/** The gain that pays for further groups. They run the same code, so the model's errors cancel. */
-const groupGainMin = 0.05;
-
 /** Returns the fraction by which a smaller plan may be slower than this one, and still be preferred. */
 export function toleranceBeside({ table }: PlanForest, request: ExtractRequest): number {
   const tolerance = toleranceOf(request.model, request.machinesMax);
@@ -293,6 +290,6 @@ function rankByLatency({
     period,
     tolerance: toleranceOf(request.model, request.machinesMax),
     latencyOf: (forest) => predictForest(forest).prediction.latencyMs ?? 0,
-    known: [...front, ...cheapestOfEach(tables.slice(1), period)],
+    known: [...front, ...cheapestOfEach(tables, period)],
   });
 }

@@ -14,6 +14,7 @@ import type { ClassId } from '../../egraph/ids.ts';
 import {
   cheapestForest,
   forestOf,
+  nodesOf,
   type PlanForest,
   type PlanTree,
   placeLeaf,
@@ -88,11 +89,17 @@ const fastestFirst = inOrder<RatedPlan>(
   by(({ index }) => index),
 );
 
+const simplestFirst = inOrder<RatedPlan>(
+  by(({ forest }) => forest.machines),
+  by(({ forest }) => nodesOf(forest)),
+  by(({ forest }) => forest.table.extras ?? 0),
+);
+
 /** Returns the smallest plan within `tolerance` of the first, as a list of at most one element. */
 function fewestMachinesNear(ranked: readonly RatedPlan[], tolerance: number): readonly RatedPlan[] {
   const latencyMax = (ranked[0]?.latency ?? 0) * (1 + tolerance);
   const near = ranked.filter(({ latency }) => latency <= latencyMax);
-  return sortedBy(near, ({ forest }) => forest.machines).slice(0, 1);
+  return sorted(near, simplestFirst).slice(0, 1);
 }
 
 interface Trees {

@@ -10,8 +10,8 @@ import { sum } from '../../base/collections.ts';
 import { memoized } from '../../base/memoized.ts';
 import { describeRoles } from '../../language/plan/describe.ts';
 import {
-  fewConnections,
   fewestMachines,
+  gatewaysOn,
   type Hardware,
   hostsOf,
   nodeCount,
@@ -129,7 +129,7 @@ class Packer {
     const shared = shareHosts(this.#roles, this.#hardware, machines, nodeCostOf(this.#costs));
     const hosts = hostsOf(shared.placement).length;
     const { model } = this.#apart.table;
-    const gateways = (model.load?.clients ?? Infinity) <= fewConnections ? 1 : hosts;
+    const gateways = gatewaysOn(hosts, model.load?.clients);
     const period = shared.cost + (1e6 * gatewayTimeOf(model)) / gateways;
     const forest = { ...this.#apart, shared, machines: hosts, period };
     this.#byMachines.set(machines, forest);

@@ -7,7 +7,7 @@ import { maximizesThroughput } from '../../../language/plan/wording.ts';
 import { fitTable, indented, wrap } from '../terminal/layout.ts';
 
 /** Says in one sentence whether the plan is optimal, and what comes next. */
-export function searchSummary({ search, alternatives = [], cost }: PlanDocument): string {
+export function searchSummary({ search, alternatives = [], cost, plan }: PlanDocument): string {
   const { optimal, placementGap: gap } = search;
   const doubt =
     gap === undefined ? '' : ` (another placement gains at most ${Math.ceil(100 * gap)} %)`;
@@ -15,7 +15,10 @@ export function searchSummary({ search, alternatives = [], cost }: PlanDocument)
   if (cost.alternative !== undefined) return `restricted to ${cost.alternative}`;
   const next = alternatives.find(({ deployment }) => deployment !== undefined);
   if (next === undefined) return rank;
-  return `${rank}; next is ${next.name}, ${rate(next.throughput)} on ${next.machines}`;
+  const figures = `${rate(next.throughput)} on ${next.machines}`;
+  return next.throughput > plan.predicted.throughput && maximizesThroughput(cost)
+    ? `${rank}; passed over: ${next.name}, ${figures}`
+    : `${rank}; next is ${next.name}, ${figures}`;
 }
 
 /** Formats a row for each of the first `count` alternatives. */
@@ -46,7 +49,7 @@ export function alternativeLines(
 }
 
 const boundNote =
-  '"At most" holds if all work but the execution at the replicas were split at no cost.';
+  '"At most" splits all work but the execution at the replicas for free, and ignores the passes.';
 
 function whyLost(alternative: Alternative, { plan, cost }: PlanDocument): string {
   const { deployment, throughput, machines } = alternative;

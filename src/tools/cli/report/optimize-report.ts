@@ -340,7 +340,7 @@ function placementTexts(document: PlanDocument, verbose: boolean): readonly stri
 }
 
 const bindingTexts: Readonly<Record<Requirement, string>> = {
-  tolerate: '--tolerate: this is the smallest plan with that many replicas',
+  tolerate: 'the failures to tolerate: this is the smallest plan with that many replicas',
   target: '--target: fewer machines are too slow',
   latency: '--latency: the plan that is otherwise best answers too late',
   zones: '--zones: one zone would need fewer machines',

@@ -7,7 +7,7 @@ import { CERTIFICATE_CONDITION } from '../../../base/search-record.ts';
 import type { PlanDocument, TraceStep } from '../../../language/plan/document.ts';
 import { nodeCount } from '../../../language/plan/machines.ts';
 import { actionOf } from '../../../language/plan/step-summary.ts';
-import { sharingText } from '../../../language/plan/wording.ts';
+import { loadTexts, sharingText } from '../../../language/plan/wording.ts';
 import { usesSourceNames } from '../../../optimizer/advice/cause.ts';
 import { fitTable, indented, labelled, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
@@ -60,8 +60,11 @@ function closingLines(document: PlanDocument, stream: Stream): readonly string[]
   const sharing = sharingText(document);
   const placement =
     sharing === null ? [] : [`after the last step, ${sharing}; that changes no clause`];
+  // The steps are priced with one gateway, so only this line explains a gain from more.
+  const load = sharing !== null && document.cost.via === 'http' ? loadTexts(document) : [];
   return [
     ...field('Placement', placement, columns),
+    ...field('Load', load, columns),
     ...unsafeLines(document, stream),
     ...certificateLines(document, columns, { verbose: true }),
     ...rejected,
