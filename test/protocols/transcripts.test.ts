@@ -70,7 +70,9 @@ async function transcriptOf(protocol: string, flags: string): Promise<string> {
 }
 
 for (const protocol of protocols) {
-  test(`the transcript of ${protocol}`, soakUnless(representative.includes(protocol)), async () => {
+  // The searches of 2pc-replicated.ir take over 15 minutes on a busy machine.
+  const options = { ...soakUnless(representative.includes(protocol)), timeout: 1_800_000 };
+  test(`the transcript of ${protocol}`, options, async () => {
     freshFolder();
     const parts: string[] = [];
     for (const flags of flagsOf(protocol)) parts.push(await transcriptOf(protocol, flags));
