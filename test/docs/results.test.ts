@@ -37,19 +37,26 @@ test('a gain is the median and the range of the latest series, even if an earlie
   expect(latestGain('a.ir', recorded)).toMatchObject({ median: 2, min: 1, max: 6 });
 });
 
+/** The default plans that differ from their originals, as the shipped cost model predicts them. */
+const presentPlans = filesUnder('test/protocols/transcripts', ['.txt']).flatMap((path) => {
+  const [, headline = ''] = read(path).split('\n');
+  const [, gain, machines] =
+    /([\d.]+)x predicted throughput on (\d+) machines/.exec(headline) ?? [];
+  const command = `${basename(path, '.txt')}.ir`;
+  return machines === undefined ? [] : [{ command, machines, predicted: Number(gain) }];
+});
+
 test('the page has every default plan that differs from its original, with its present size', () => {
-  const present = filesUnder('test/protocols/transcripts', ['.txt']).flatMap((path) => {
-    const [, headline = ''] = read(path).split('\n');
-    const machines = /predicted throughput on (\d+) machines/.exec(headline)?.[1];
-    return machines === undefined ? [] : [`${basename(path, '.txt')}.ir on ${machines}`];
-  });
+  const present = presentPlans.map(({ command, machines }) => `${command} on ${machines}`);
   const shown = defaultPlans.map((command) => `${command} on ${latestGain(command).machines[1]}`);
   expect(shown.sort()).toEqual(present.sort());
 });
 
+// A series keeps the prediction of its own commit, which may come from an earlier model.
 test('the tolerance covers the median error of the gains outside the fit', () => {
-  const gains = defaultPlans.map((command) => latestGain(command));
-  const errors = gains.map((gain) => Math.abs(gain.predicted / gain.median - 1));
+  const errors = presentPlans.map(({ command, predicted }) =>
+    Math.abs(predicted / latestGain(command).median - 1),
+  );
   expect(errors.length).toBeGreaterThan(10);
   expect(nodeModel.tolerance).toBeGreaterThanOrEqual(median(errors));
 });
