@@ -11,6 +11,7 @@ import type { Program } from '../../src/language/ir/program.ts';
 import { loadProgram } from '../../src/language/syntax/load.ts';
 import { withReplication } from '../../src/language/syntax/services.ts';
 import { ClientConnection } from '../../src/service/client/connection.ts';
+import { readNodes } from '../../src/service/measure/system-under-test.ts';
 import { defaultRuntimeLimits } from '../../src/service/runtime/limits.ts';
 import {
   type DeploymentOptions,
@@ -93,6 +94,11 @@ export class StoreCluster {
 
   get nodes(): readonly NodeView[] {
     return this.#supervisor.nodes;
+  }
+
+  /** Resolves once every node has reported its status again. The last one may be 250 ms old. */
+  async refresh(): Promise<void> {
+    await readNodes({ supervisor: this.#supervisor, directory: [] });
   }
 
   replica(member: number): NodeView {

@@ -75,6 +75,7 @@ export async function runCatchUp(
     await cluster.call(writers, probe, victim);
   });
   const intact = await audit(cluster, keys, label);
+  await cluster.refresh();
   const received = cluster.replica(victim).status?.counters.received ?? 0;
   return { fill, catchUp, received, intact };
 }
