@@ -5,6 +5,7 @@
  */
 
 import { fileURLToPath } from 'node:url';
+import { isDeepStrictEqual } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { defer, systemClock } from '../wire/event-loop.ts';
@@ -72,6 +73,18 @@ function readUsage() {
   return { cpuUs: cpuUs(), residentBytes: process.memoryUsage.rss(), atMs: wallClockMs() };
 }
 
+/**
+ * Replaces the program and the generated code by the equal ones of other nodes. A program takes megabytes,
+ * and V8 needs a CPU second to optimize each copy of a replica's code.
+ */
+function withSharedCode(settings: NodeSettings): NodeSettings {
+  const others = Array.from(nodes.values(), (node) => node.settings);
+  const { program } = others.find(({ texts }) => texts.ir === settings.texts.ir) ?? settings;
+  const { sources } =
+    others.find((other) => isDeepStrictEqual(other.sources, settings.sources)) ?? settings;
+  return { ...settings, program, sources };
+}
+
 /** A node that fails or stops leaves the host, and the other nodes go on. */
 class HostedNode {
   readonly settings: NodeSettings;
@@ -82,9 +95,7 @@ class HostedNode {
   #stopped: Promise<void> | null = null;
 
   constructor(id: number, { label, settings }: StartNode) {
-    // A program takes megabytes, so the nodes that run it share one copy.
-    const twin = [...nodes.values()].find((node) => node.settings.texts.ir === settings.texts.ir);
-    this.settings = { ...settings, program: (twin?.settings ?? settings).program };
+    this.settings = withSharedCode(settings);
     this.#id = id;
     this.#logger = newLogger(label, systemClock);
     this.#started = this.#start();

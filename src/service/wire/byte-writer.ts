@@ -13,6 +13,13 @@ export const FRAME_HEADER = 4;
 export const TAG_BYTES = 2;
 export const FRAGMENT = 9;
 const initialBytes = 1 << 12;
+/**
+ * A buffer between these sizes is kept while it is at most `slackMax` times as large as its content. Growing
+ * again costs a page fault for each 4 KiB, and the garbage causes collections.
+ */
+const keptBytesMin = 1 << 20;
+const keptBytesMax = 16 << 20;
+const slackMax = 8;
 
 export class ByteWriter {
   bytes: Buffer = Buffer.allocUnsafeSlow(initialBytes);
@@ -108,9 +115,9 @@ export class ByteWriter {
    * use.
    */
   reset(): void {
+    const keptBytes = Math.min(Math.max(keptBytesMin, slackMax * this.at), keptBytesMax);
     this.at = 0;
-    // Release the memory of a large burst.
-    if (this.bytes.length > 1 << 20) this.#replace(initialBytes);
+    if (this.bytes.length > keptBytes) this.#replace(initialBytes);
   }
 
   /**

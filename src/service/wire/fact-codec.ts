@@ -30,14 +30,21 @@ export interface CodecScope {
 export function factCodec(columns: readonly Column[], scope: CodecScope): FactCodec {
   const types = columns.map(({ type }) => type);
   const layout = itemsLayout(types, 'v', scope);
-  const helpers = Object.entries(values);
   const text = `'use strict';
 return {
   encode(v, to) { ${putText(layout)} },
   decode(from) { ${getText(layout)} },
 };`;
-  const make = new Function(...helpers.map(([name]) => name), text);
-  return make(...helpers.map(([, value]) => value)) as FactCodec;
+  const codec = codecs.get(text) ?? instantiate(text);
+  codecs.set(text, codec);
+  return codec;
+}
+
+/** By their text. The nodes of a host share them, so that V8 optimizes each only once. */
+const codecs = new Map<string, FactCodec>();
+
+function instantiate(text: string): FactCodec {
+  return new Function(...Object.keys(values), text)(...Object.values(values)) as FactCodec;
 }
 
 /** The wire layout of a value. Tuples are flattened, with one variable per item. */

@@ -247,10 +247,9 @@ function streamOf(socket: Socket, eventsFor: (stream: Stream) => StreamEvents): 
   const stream: Stream = {
     write: (bytes) => {
       if (!socket.writable) return true;
-      // TLS never completes a write at once. A small copy costs less than the caller's new buffer.
-      const isCopied = isEncrypted && bytes.length <= 1 << 16;
-      socket.write(isCopied ? Buffer.from(bytes) : bytes);
-      return isCopied || socket.writableLength === 0;
+      // TLS never completes a write at once. A copy costs less than the growth of the caller's new buffer.
+      socket.write(isEncrypted ? Buffer.from(bytes) : bytes);
+      return isEncrypted || socket.writableLength === 0;
     },
     queued: () => socket.writableLength,
     pause: () => void socket.pause(),

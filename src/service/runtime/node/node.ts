@@ -119,8 +119,11 @@ interface Marker {
 /** With `batching: none`, the number of inputs evaluated before yielding to the network. */
 const unbatchedMax = 64;
 
-/** The timers of a log's first member start earlier, so that it wins the election as placement expects. */
-const headStartPeriods = 2;
+/**
+ * The timers of a log's first member start earlier, so that it wins the election as placement expects. The
+ * hosts of a new group are busy linking their code, so its first election can take seconds.
+ */
+const headStartPeriods = { first: 12, later: 2 };
 
 function hasEffect({ outbox, changes }: TickOutcome): boolean {
   return outbox.length > 0 || changes !== null;
@@ -377,7 +380,7 @@ export class Node {
 
   /** Takes the next steps towards evaluation, if their conditions hold. */
   #advance(): void {
-    const { topology, clock, limits, logger, onChange } = this.#options;
+    const { topology, clock, limits, logger, volume, onChange } = this.#options;
     const membership = this.#membership;
     if (this.#phase !== 'waiting' || this.#addresses === null || !membership.isAssembled) return;
     if (!this.#isDialing) {
@@ -396,7 +399,8 @@ export class Node {
     this.#evaluate([]);
     if (this.#isEnded()) return;
     this.#flush();
-    this.#timers.start(this.#yieldsFirst ? headStartPeriods : 0);
+    const headStart = volume.read().starts === 1 ? headStartPeriods.first : headStartPeriods.later;
+    this.#timers.start(this.#yieldsFirst ? headStart : 0);
     this.#schedule();
     onChange();
   }
