@@ -70,8 +70,9 @@ async function transcriptOf(protocol: string, flags: string): Promise<string> {
 }
 
 for (const protocol of protocols) {
-  // The searches of 2pc-replicated.ir take over 15 minutes on a busy machine.
-  const options = { ...soakUnless(representative.includes(protocol)), timeout: 1_800_000 };
+  // The searches of this protocol take over 15 minutes on a busy machine.
+  const patience = protocol === '2pc-replicated' && { timeout: 1_800_000 };
+  const options = { ...soakUnless(representative.includes(protocol)), ...patience };
   test(`the transcript of ${protocol}`, options, async () => {
     freshFolder();
     const parts: string[] = [];

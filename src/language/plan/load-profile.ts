@@ -3,6 +3,9 @@
  * profile is plain data, so extraction never has to run a program.
  */
 
+/** The requests in flight when a deployment is saturated. Each has a client of its own. */
+export const peakRequests = 4096;
+
 export interface LoadProfile {
   /** By role. Absent unless the cost model describes an engine that batches its inputs. */
   readonly saturated?: Readonly<Record<string, TickCounts>>;
@@ -10,6 +13,8 @@ export interface LoadProfile {
   readonly reordered?: Readonly<Record<string, TickCounts>>;
   /** The relations, as `role.relation`, that are too large for the caches at saturation. */
   readonly largeRelations?: readonly string[];
+  /** By durable relation, as `role.relation`: what timers write to disk once the commands are answered. */
+  readonly deferredWrites?: Readonly<Record<string, DeferredWrites>>;
   /** The number of commands that were counted. */
   readonly commands: number;
   /**
@@ -46,6 +51,15 @@ export interface TickCounts {
   readonly flushes: number;
   /** The connections that its batches write. */
   readonly sockets: number;
+}
+
+/** The writes per command of a relation's busiest process. */
+export interface DeferredWrites extends Pick<TickCounts, 'records' | 'recordBytes'> {
+  /**
+   * False if facts are only erased, as when a log is truncated. A checkpoint adds facts, and its counts are
+   * for one checkpoint after each client has sent one command.
+   */
+  readonly isCheckpoint: boolean;
 }
 
 export function mapTickCounts(value: (name: keyof TickCounts) => number): TickCounts {

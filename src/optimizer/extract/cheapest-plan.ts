@@ -15,7 +15,14 @@
 
 import { at } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
-import { compareArrays, compareNumbers, compareStrings } from '../../base/order.ts';
+import {
+  by,
+  type Comparator,
+  compareArrays,
+  compareNumbers,
+  compareStrings,
+  inOrder,
+} from '../../base/order.ts';
 import { bestTrees, bestTreesByClass, type TreeCosts } from '../../egraph/extract/best-trees.ts';
 import type { ClassId } from '../../egraph/ids.ts';
 import { machinesOf } from '../../language/ir/size.ts';
@@ -125,9 +132,19 @@ export function cheapestForest(table: PlanTable, period: number): PlanForest | n
 }
 
 /** Returns the number of nodes, which exceeds that of the machines if hosts are shared. */
-export function nodesOf({ shared, table, machines }: PlanForest): number {
+function nodesOf({ shared, table, machines }: PlanForest): number {
   return shared ? machinesOf(table.searched.base) : machines;
 }
+
+/**
+ * Orders plans that the cost model cannot tell apart: by machines, then by passes and client routes, and
+ * then by nodes. More groups on the same hosts have smaller batches and more timers.
+ */
+export const simplestFirst: Comparator<PlanForest> = inOrder<PlanForest>(
+  by(({ machines }) => machines),
+  by(({ table }) => table.extras ?? 0),
+  by(nodesOf),
+);
 
 export function leavesOfTree(tree: PlanTree): readonly PlacedLeaf[] {
   return tree.kind === 'leaf' ? [tree] : [...leavesOfTree(tree.stay), ...leavesOfTree(tree.move)];

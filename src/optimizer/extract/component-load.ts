@@ -120,6 +120,10 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
   const filled = kept.filter(({ isOverwritten }) => !isOverwritten);
   const hashed = filled.filter(({ isRing }) => !isRing);
   const records = Math.min(ticks.records, 2 * writes);
+  const recordBytes = records === 0 ? 0 : (ticks.recordBytes * records) / ticks.records;
+  const { deferredWrites = {} } = measured.profile;
+  const heads = new Set(facts.map(({ head }) => head.relation));
+  const deferred = [...heads].flatMap((name) => deferredWrites[`${load.role}.${name}`] ?? []);
   const work: Work = {
     wake: Math.min(1, messages * processes) / processes,
     receive: messages,
@@ -139,8 +143,9 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
     own: inputs - messages,
     pack: count(calling('pack')),
     packedByte: convertsPacks ? sum(received.map(({ traffic }) => traffic.bytes)) : 0,
-    record: records,
-    recordByte: records === 0 ? 0 : (ticks.recordBytes * records) / ticks.records,
+    timeout: count(timedInsertions(view.component.clauses)),
+    record: records + sum(deferred.map((each) => each.records)),
+    recordByte: recordBytes + sum(deferred.map((each) => each.recordBytes)),
     block: ticks.blocks,
     fullTick: ticks.fullTicks,
     clause: ticks.fullTicks * view.component.clauses.length,
@@ -285,6 +290,13 @@ function carries(clause: Clause): boolean {
 function insertions(clauses: readonly Clause[]): readonly Clause[] {
   const kept = new Set(clauses.filter(carries).map(({ head }) => head.relation));
   return clauses.filter((clause) => kept.has(clause.head.relation) && !carries(clause));
+}
+
+/** Returns the clauses that add facts to a relation whose facts have a timeout. */
+function timedInsertions(clauses: readonly Clause[]): readonly Clause[] {
+  const literals = clauses.flatMap(({ body }) => body.filter((each) => each.kind === 'expired'));
+  const timed = new Set(literals.map(({ atom }) => atom.relation));
+  return insertions(clauses).filter(({ head }) => timed.has(head.relation));
 }
 
 interface KeptRelation {

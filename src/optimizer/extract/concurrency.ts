@@ -9,9 +9,9 @@
 
 import { at } from '../../base/assert.ts';
 import { memoized } from '../../base/memoized.ts';
-import { sortedBy } from '../../base/order.ts';
+import { sorted, sortedBy } from '../../base/order.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
-import { nodesOf, type PlanForest } from './cheapest-plan.ts';
+import { type PlanForest, simplestFirst } from './cheapest-plan.ts';
 import { groupGainMin } from './cost-model.ts';
 import type { PlanTable } from './plan-table.ts';
 import { type Forecast, predictForest } from './predict.ts';
@@ -56,7 +56,7 @@ export function loadedFront(candidates: readonly PlanForest[]): readonly PlanFor
 
 /**
  * Returns the smallest candidate within `tolerance` of the fastest under the cap. Of several on as many
- * machines, it takes the one with the fewest nodes, unless more gain `groupGainMin`.
+ * machines, it takes the simplest, unless another gains `groupGainMin`.
  */
 export function smallestNearFastest(
   candidates: readonly PlanForest[],
@@ -68,7 +68,7 @@ export function smallestNearFastest(
   const near = nearFirst(allowed, tolerance);
   const fewest = Math.min(...near.map(({ machines }) => machines));
   const smallest = near.filter(({ machines }) => machines === fewest);
-  return sortedBy(nearFirst(smallest, groupGainMin), nodesOf)[0] ?? null;
+  return sorted(nearFirst(smallest, groupGainMin), simplestFirst)[0] ?? null;
 }
 
 /** Returns the plans whose period exceeds the first one's by at most this fraction. */

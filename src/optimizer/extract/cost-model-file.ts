@@ -41,6 +41,7 @@ const schema = z.strictObject({
     own: cost.default(0),
     pack: cost.default(0),
     packedByte: cost.default(0),
+    timeout: cost.default(0),
     record: cost.default(0),
     recordByte: cost.default(0),
     block: cost.default(0),

@@ -27,6 +27,7 @@ export const workTerms = [
   'own',
   'pack',
   'packedByte',
+  'timeout',
   'record',
   'recordByte',
   'block',
@@ -61,7 +62,9 @@ export const workTerms = [
  * - `own`: a message of a process to itself, which is neither sent nor received.
  * - `pack`: a value that is packed.
  * - `packedByte`: one byte that is packed or unpacked.
- * - `record`, `recordByte`: a fact that is written to disk or erased there, and one byte of it.
+ * - `timeout`: a surcharge for a stored fact that `after .. since` watches. Its host keeps a timer for it.
+ * - `record`, `recordByte`: a fact that is written to disk or erased there, and one byte of it. Checkpoints
+ *   and the truncation of a log count too.
  * - `block`: a function call, iteration or branch of the generated code.
  * - `fullTick`: a tick off the fast path.
  * - `clause`: one clause that such a tick runs or skips.

@@ -10,7 +10,7 @@ import { groupsOf } from '../../language/ir/size.ts';
 import type { Objective } from '../../language/plan/document.ts';
 import { maximizesThroughput } from '../../language/plan/wording.ts';
 import { baselineOf } from './baseline.ts';
-import { nodesOf, type PlanForest } from './cheapest-plan.ts';
+import { type PlanForest, simplestFirst } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
 import { loadedCandidates, loadedFront, smallestNearFastest } from './concurrency.ts';
 import { type CostModel, groupGainMin, toleranceOf } from './cost-model.ts';
@@ -235,8 +235,10 @@ function chooseByThroughput(problem: Problem): PlanForest | null {
   const smallestNear = ({ period }: PlanForest): PlanForest => {
     // A plan with shared hosts is smaller than the original, but that is no reason to accept a slower one.
     const slowest = Math.min(period * margin, period <= original ? original : Infinity);
-    const machines = cheapestPlan(tables, slowest)?.machines ?? machinesMax;
-    return fastestWithin(periodSweep, machines) ?? best;
+    const smallest = cheapestPlan(tables, slowest) ?? best;
+    // Greedy packing may need more hosts for a longer period, and the binary search then misses a plan.
+    const fastest = fastestWithin(periodSweep, smallest.machines) ?? smallest;
+    return fastest.period <= slowest ? fastest : smallest;
   };
   const nearBest = smallestNear(best);
   const nearThat = smallestNear(nearBest);
@@ -256,11 +258,7 @@ export function toleranceBeside({ table }: PlanForest, request: ExtractRequest):
   return hasGroups ? Math.min(tolerance, groupGainMin) : tolerance;
 }
 
-/**
- * Returns the fastest plan on these machines, unless a simpler one meets the period `slowest`. A plan is
- * simpler if it has fewer passes and client routes. More groups on the same hosts are packed more
- * evenly, but have smaller batches and more timers, so it is also simpler if it has fewer nodes.
- */
+/** Returns the fastest plan on these machines, unless a simpler one meets the period `slowest`. */
 function simplestPlan(
   all: readonly PlanTable[],
   machines: number,
@@ -273,7 +271,7 @@ function simplestPlan(
   const fastest = cheapestPlan(tables, Math.min(slowest, found?.period ?? slowest));
   if (fastest?.shared === undefined) return fastest;
   const others = enough.filter(({ table }) => (table.extras ?? 0) <= fewestExtras);
-  return at(sortedBy([fastest, ...others], nodesOf), 0);
+  return at(sorted([fastest, ...others], simplestFirst), 0);
 }
 
 /** Only the original's cuts are enumerated. A design adds a hop, so it helps only to meet a target. */

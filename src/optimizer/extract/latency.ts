@@ -14,10 +14,10 @@ import type { ClassId } from '../../egraph/ids.ts';
 import {
   cheapestForest,
   forestOf,
-  nodesOf,
   type PlanForest,
   type PlanTree,
   placeLeaf,
+  simplestFirst,
 } from './cheapest-plan.ts';
 import type { Cut, Leaf, PlanTable, RoleTable } from './plan-table.ts';
 
@@ -73,8 +73,10 @@ export function* searchByLatencyTimeSliced(
     else rated.push({ forest, index, latency: latencyOf(forest) });
   }
   const ranked = sorted(rated, fastestFirst);
-  const first = fewestMachinesNear(ranked, tolerance);
-  return { ranked: distinct([...first, ...ranked].map(({ forest }) => forest)), complete };
+  const latencyMax = (ranked[0]?.latency ?? 0) * (1 + tolerance);
+  const near = ranked.flatMap(({ forest, latency }) => (latency <= latencyMax ? forest : []));
+  const first = sorted(near, simplestFirst).slice(0, 1);
+  return { ranked: distinct([...first, ...ranked.map(({ forest }) => forest)]), complete };
 }
 
 interface RatedPlan {
@@ -88,19 +90,6 @@ const fastestFirst = inOrder<RatedPlan>(
   by(({ forest }) => forest.machines),
   by(({ index }) => index),
 );
-
-const simplestFirst = inOrder<RatedPlan>(
-  by(({ forest }) => forest.machines),
-  by(({ forest }) => nodesOf(forest)),
-  by(({ forest }) => forest.table.extras ?? 0),
-);
-
-/** Returns the smallest plan within `tolerance` of the first, as a list of at most one element. */
-function fewestMachinesNear(ranked: readonly RatedPlan[], tolerance: number): readonly RatedPlan[] {
-  const latencyMax = (ranked[0]?.latency ?? 0) * (1 + tolerance);
-  const near = ranked.filter(({ latency }) => latency <= latencyMax);
-  return sorted(near, simplestFirst).slice(0, 1);
-}
 
 interface Trees {
   readonly trees: readonly PlanTree[];

@@ -2,12 +2,14 @@
  * Plans in which nodes share hosts (ADR 49). A host costs the sum of its nodes, and has a gateway.
  *
  * Co-location is the inverse of decoupling, so only plans without cuts are packed. Their numbers of
- * batchers and groups are the smallest with which each node alone meets the period.
+ * batchers and groups are the smallest with which each node alone meets the period, or the next larger
+ * ones. Smaller nodes may fill the hosts better.
  */
 
 import { at } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
 import { memoized } from '../../base/memoized.ts';
+import { sortedBy } from '../../base/order.ts';
 import { describeRoles } from '../../language/plan/describe.ts';
 import {
   fewestMachines,
@@ -33,7 +35,10 @@ const periodStep = 1.01;
 
 /** Returns the table's plan on the fewest shared hosts that meet `period`, or null if it has none. */
 export function cheapestShared(table: PlanTable, period: number): PlanForest | null {
-  return packerFor(table, period)?.cheapest(period) ?? null;
+  const fewest = packerFor(table, period);
+  const next = fewest && packerFor(table, fewest.heaviest - 1);
+  const plans = [fewest, next].flatMap((packer) => packer?.cheapest(period) ?? []);
+  return sortedBy(plans, ({ machines }) => machines)[0] ?? null;
 }
 
 /** Returns periods from the whole work on one host, down to an equal share of it on `hostsMax`. */
@@ -98,9 +103,14 @@ class Packer {
     this.#costs = roleCosts(apart);
   }
 
+  /** The picoseconds per command of the most expensive node. */
+  get heaviest(): number {
+    return Math.max(...Array.from(this.#costs.values(), ({ period }) => period));
+  }
+
   /** Returns a lower bound on the hosts that meet `period`. It takes every message for a local one. */
   fewestHosts(period: number): number {
-    if ([...this.#costs.values()].some((cost) => cost.period > period)) return Infinity;
+    if (this.heaviest > period) return Infinity;
     const times = this.#roles.map(({ name, instances, groups = 1 }) => {
       const cost = this.#costs.get(name);
       return cost ? groups * instances * activeMembers(cost) * (cost.period - cost.network) : 0;

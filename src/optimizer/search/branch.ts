@@ -184,7 +184,7 @@ async function profileCuts(
 
   // Observers would keep every input off the fast path, so changed programs inherit the ticks.
   const { saturated: ticks = {}, reordered = {}, largeRelations = [] } = expansion.profile;
-  const { followerShares = {} } = expansion.profile;
+  const { followerShares = {}, deferredWrites = {} } = expansion.profile;
   const inheriting = (each: Measured): Measured => ({
     program: each.program,
     profile: {
@@ -193,6 +193,7 @@ async function profileCuts(
       reordered,
       largeRelations,
       followerShares,
+      deferredWrites,
     },
     counts: expansion.counts ?? [],
   });

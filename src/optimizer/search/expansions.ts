@@ -11,14 +11,15 @@ import { measureWorkload } from '../../engine/sim/profile/measure-workload.ts';
 import type { MeasuredLoad } from '../../engine/sim/profile/profiler.ts';
 import { BUCKETS_RULE, type Design } from '../../language/ir/design.ts';
 import type { Keys } from '../../language/ir/partition-key.ts';
+import type { Program } from '../../language/ir/program.ts';
 import { isReplicated } from '../../language/ir/schema.ts';
-import { membersOf } from '../../language/ir/size.ts';
 import { bucketsOf } from '../../language/replication/movable.ts';
 import { type Checked, type Designed, withDesign } from '../../language/syntax/load.ts';
 import type { Solver } from '../../proof/smt/solver.ts';
 import { withBusiestMembers } from '../extract/busiest-members.ts';
+import { groupTime, withAmortizedCheckpoints } from '../extract/checkpoints.ts';
 import { type Measured, roleLoads } from '../extract/component-load.ts';
-import { batchesInputs, timeOf } from '../extract/cost-model.ts';
+import { batchesInputs } from '../extract/cost-model.ts';
 import { batcherCount, groupCount } from '../extract/count.ts';
 import { checkedPrediction } from '../extract/predict.ts';
 import { heaviestShare } from '../extract/skew.ts';
@@ -82,7 +83,7 @@ export async function expandDesigns(
   report(request, 'measure', `${program.name} as written`);
   const found = await measureWorkload(program, { ...request, saturates: batchesInputs(model) });
   if (found.kind === 'err') return found;
-  const measured = { program, profile: withBusiestMembers(program, found.value, model) };
+  const measured = underModel(program, found.value, request);
   const costs = checkedPrediction(measured, model);
   if (costs.kind === 'err') return costs;
   const rules = ((isReplicated(written) || canMove(checked)) && request.serviceRules) || [];
@@ -99,7 +100,7 @@ export async function expandDesigns(
   let pending = expander.successorsOf(root);
   for (;;) {
     pending = pending.filter((each) => isWanted(labelsOf(each)));
-    const [next, ...rest] = sortedBy(pending, ({ before }) => totalTime(before, request));
+    const [next, ...rest] = sortedBy(pending, ({ before }) => groupTime(before, model));
     if (next === undefined || all.length >= limits.designsMax) break;
     // Every design has buckets, so they need no step of their own.
     const after = await expander.expand(next, next.before === root ? original : next.before);
@@ -202,7 +203,7 @@ class Expander {
         ? 'the search stopped first'
         : 'its workload cannot be profiled';
     }
-    const measured = { program, profile: withBusiestMembers(program, found.value, request.model) };
+    const measured = underModel(program, found.value, request);
     const counts = [
       ...families.map((family) => {
         const commands = commandsByBucket(program, family.groups, request.functions);
@@ -246,12 +247,10 @@ export function labelsOf({ terms }: Pick<Expansion, 'terms'>): readonly string[]
   );
 }
 
-/** Returns the microseconds per command, summed over the members of one group. */
-function totalTime(expansion: Measured, { model }: OptimizeRequest): number {
-  const times = Array.from(roleLoads(expansion), ([role, { work, functionTime }]) => {
-    return (timeOf(work, model.work) + functionTime) * membersOf(expansion.program, role);
-  });
-  return sum(times);
+/** Adds to a profile what only the cost model can decide. */
+function underModel(program: Program, found: MeasuredLoad, { model }: OptimizeRequest) {
+  const profile = withBusiestMembers(program, found, model);
+  return { program, profile: withAmortizedCheckpoints(program, profile, model) };
 }
 
 /** Returns the expansions on the way from the original to this one, without the original. */

@@ -17,6 +17,7 @@ import { namesReadBy } from '../../../language/ir/clause.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import type { BrokenDependencyText } from '../../../language/plan/document.ts';
 import type { CriticalPath, LoadProfile } from '../../../language/plan/load-profile.ts';
+import { peakRequests } from '../../../language/plan/load-profile.ts';
 import type { RuntimeFault } from '../../exec/fault.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { ArmedTimer } from '../../exec/machine.ts';
@@ -174,12 +175,12 @@ function* saturatedCounts(
   return yield* countTicks(yield* deployTimeSliced(program, options), run.started());
 }
 
-/** The requests in flight at the peak, and the most processes at which they queue at a time. */
-const peak = { requests: 4096, queuesMax: 4 };
+/** The most processes at which the requests queue at a time. */
+const queuesMax = 4;
 
 /** Spreads the requests over the processes on their path. More partitions get smaller batches, not fewer. */
 function cohortOn(path: CriticalPath | null): number {
-  return Math.ceil(peak.requests / Math.min(peak.queuesMax, path?.processes.length ?? 1));
+  return Math.ceil(peakRequests / Math.min(queuesMax, path?.processes.length ?? 1));
 }
 
 /** The chain of messages that led from a client's command to a message. */

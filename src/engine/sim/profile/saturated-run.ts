@@ -2,7 +2,8 @@
  * Counts the batches, ticks and log records of a saturated deployment (ADR 47).
  *
  * Every process runs the code and the evaluator of `optimize run`. Many clients send at once, and a
- * process takes all inputs that wait for it. Timers fire only while nothing else can happen.
+ * process takes all inputs that wait for it. Timers fire only while nothing else can happen, so
+ * checkpoints and the truncation of logs follow at the end.
  */
 
 import { at } from '../../../base/assert.ts';
@@ -11,13 +12,14 @@ import { sortedBy } from '../../../base/order.ts';
 import type { Prng } from '../../../base/prng.ts';
 import type { TimeSliced } from '../../../base/time-slice.ts';
 import {
+  type DeferredWrites,
   type LoadProfile,
   mapTickCounts,
   type TickCounts,
 } from '../../../language/plan/load-profile.ts';
 import { CompiledEvaluator } from '../../exec/evaluator.ts';
 import { defaultBatchMax, ownPerInput } from '../../exec/node-code.ts';
-import type { NodeInput, NodeState, Outgoing } from '../../exec/node-state.ts';
+import type { DiskChange, NodeInput, NodeState, Outgoing } from '../../exec/node-state.ts';
 import { sizeOfFact } from '../../exec/value.ts';
 import type { Deployment, Process } from '../deployment.ts';
 import { EventQueue } from '../event-queue.ts';
@@ -35,6 +37,8 @@ export interface Started {
 
 /** The most timers that may fire, and rounds that may pass, while clients wait. */
 const waitsMax = 500;
+/** The simulated time in which timers save a state and then truncate its log, and a limit on their rounds. */
+const idle = { ms: 1000, waitsMax: 5000 };
 
 /**
  * Returns the counts of each role's busiest process. Each client sends three commands. The first warms
@@ -49,11 +53,14 @@ export function* countTicks(deployment: Deployment, started: Started): TimeSlice
     evaluator.relationsWith(largeFactsMin).map((name) => `${process.role}.${name}`),
   );
   run.reorders = true;
-  return { saturated, reordered: yield* countRound(run), largeRelations };
+  const reordered = yield* countRound(run);
+  run.reorders = false;
+  const deferredWrites = yield* countDeferredWrites(run, deployment.clients);
+  return { saturated, reordered, largeRelations, deferredWrites };
 }
 
 export type SaturatedCounts = Required<
-  Pick<LoadProfile, 'saturated' | 'reordered' | 'largeRelations'>
+  Pick<LoadProfile, 'saturated' | 'reordered' | 'largeRelations' | 'deferredWrites'>
 >;
 
 /** A table that reaches this size in two rounds has a fact for each client, or for each of many keys. */
@@ -65,15 +72,16 @@ function* countRound(run: SaturatedRun): TimeSliced<Readonly<Record<string, Tick
   const commands = yield* run.serveAllClients();
   if (commands === 0) return {};
   const counts = run.nodes.map(({ process, evaluator, round }, index) => {
-    const { senders, receivers, records, recordBytes } = round;
+    const { senders, receivers, changes } = round;
+    const written = changes.flat().flatMap(({ added, removed }) => [...added, ...removed]);
     const totals: TickCounts = {
       blocks: evaluator.counts.blocks - at(before, index).blocks,
       fullTicks: evaluator.counts.fullTicks - at(before, index).fullTicks,
-      records,
-      recordBytes,
+      records: written.length,
+      recordBytes: sum(written.map(sizeOfFact)),
       // A saturated process takes all that waits for it at once, from whichever phase of the protocol.
       batches: Number(senders.size > 0),
-      flushes: Number(records > 0),
+      flushes: Number(written.length > 0),
       sockets: receivers.size,
     };
     return { role: process.role, ticks: mapTickCounts((name) => totals[name] / commands) };
@@ -85,6 +93,32 @@ function* countRound(run: SaturatedRun): TimeSliced<Readonly<Record<string, Tick
     ),
   );
   return Object.fromEntries(busiest.map(({ role, ticks }) => [role, ticks]));
+}
+
+/** Lets the timers run without commands, and counts what they write. */
+function* countDeferredWrites(
+  run: SaturatedRun,
+  clients: number,
+): TimeSliced<Readonly<Record<string, DeferredWrites>>> {
+  if (run.answered === 0) return {};
+  for (const node of run.nodes) node.round = newRound();
+  yield* run.idle();
+  const all = run.nodes.flatMap(({ process: { role, code }, round }) =>
+    code.durable.map(({ slot }, index) => {
+      const changes = round.changes.flatMap((tick) => tick[index] ?? []);
+      const added = changes.flatMap((change) => change.added);
+      const isCheckpoint = added.length > 0;
+      const facts = isCheckpoint ? added : changes.flatMap((change) => change.removed);
+      // The next checkpoint erases the facts that this one adds.
+      const weight = isCheckpoint ? 2 / clients : 1 / run.answered;
+      const recordBytes = weight * sum(facts.map(sizeOfFact));
+      const writes = { records: weight * facts.length, recordBytes, isCheckpoint };
+      return [`${role}.${code.names[slot]}`, writes] as const;
+    }),
+  );
+  // Of the processes of one role, the busiest comes last and replaces the others.
+  const written = all.filter(([, { records }]) => records > 0);
+  return Object.fromEntries(sortedBy(written, ([, { recordBytes }]) => recordBytes));
 }
 
 interface RunningNode {
@@ -99,12 +133,12 @@ interface Round {
   /** The other processes that it has heard from, and sent to. */
   readonly senders: Set<number>;
   readonly receivers: Set<number>;
-  records: number;
-  recordBytes: number;
+  /** By tick, and then by durable relation. */
+  readonly changes: (readonly DiskChange[])[];
 }
 
 function newRound(): Round {
-  return { senders: new Set(), receivers: new Set(), records: 0, recordBytes: 0 };
+  return { senders: new Set(), receivers: new Set(), changes: [] };
 }
 
 /** All clients count as one process, because they share few connections. */
@@ -118,6 +152,8 @@ function fromTwoPartitions(inputs: readonly NodeInput[]): readonly NodeInput[] {
 class SaturatedRun {
   readonly nodes: readonly RunningNode[];
   reorders = false;
+  /** The commands of all rounds so far. */
+  answered = 0;
   readonly #deployment: Deployment;
   readonly #started: Started;
   readonly #timers = new EventQueue();
@@ -145,14 +181,28 @@ class SaturatedRun {
       if (!this.#pending.has(client)) this.#issue(client);
     }
     const open = this.#pending.size;
-    for (let waits = 0; waits < waitsMax && !this.#hasFaulted; waits++) {
+    const hasSucceeded = yield* this.#runWhile(() => this.#pending.size > 0, waitsMax);
+    const answers = hasSucceeded ? open - this.#pending.size : 0;
+    this.answered += answers;
+    return answers;
+  }
+
+  /** Lets `idle.ms` pass without commands. */
+  *idle(): TimeSliced<void> {
+    const endUs = this.#timers.now + 1000 * idle.ms;
+    yield* this.#runWhile(() => this.#timers.now < endUs, idle.waitsMax);
+  }
+
+  /** Delivers all messages, and fires timers while `waits` holds. Returns false after a fault or an interruption. */
+  *#runWhile(waits: () => boolean, roundsMax: number): TimeSliced<boolean> {
+    for (let rounds = 0; rounds < roundsMax && !this.#hasFaulted; rounds++) {
       const busy = this.nodes.filter(({ inbox }) => inbox.length > 0);
       for (const node of busy) this.#evaluate(node);
       const isInterrupted = yield;
-      if (isInterrupted) return 0;
-      if (busy.length === 0 && (this.#pending.size === 0 || !this.#fireTimer())) break;
+      if (isInterrupted) return false;
+      if (busy.length === 0 && !(waits() && this.#fireTimer())) break;
     }
-    return this.#hasFaulted ? 0 : open - this.#pending.size;
+    return !this.#hasFaulted;
   }
 
   #issue(client: number): void {
@@ -173,10 +223,7 @@ class SaturatedRun {
     const { ticks, fault, own } = evaluator.evaluate(batch, ownPerInput * defaultBatchMax);
     this.#hasFaulted ||= fault !== null;
     inbox.push(...(own?.left ?? []));
-    const changes = ticks.flatMap((tick) => tick.changes ?? []);
-    const records = changes.flatMap(({ added, removed }) => [...added, ...removed]);
-    round.records += records.length;
-    round.recordBytes += sum(records.map(sizeOfFact));
+    for (const { changes } of ticks) if (changes !== null) round.changes.push(changes);
     for (const message of ticks.flatMap(({ outbox }) => outbox)) {
       const receiver = this.#post(message, process);
       if (receiver !== process.index) round.receivers.add(receiver);

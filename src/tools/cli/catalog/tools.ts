@@ -132,7 +132,7 @@ export const planCommands: readonly CommandSpec[] = [
   {
     name: 'calibrate',
     summary: 'fit the cost model to this machine',
-    description: `Measures seven small programs on real processes for about 6 minutes, and writes a
+    description: `Measures eight small programs on real processes for about 6 minutes, and writes a
       cost model of this machine. The machine should be idle.`,
     everyday: [
       { name: 'out', detail: 'the model', default: 'cost-model.json' },
