@@ -61,7 +61,16 @@ test(
 );
 
 /** The terms after which a role of the calibration programs is named. */
-const isolated = ['receive', 'send', 'toClient', 'own', 'socket', 'block', 'aggregate', 'timeout'] as const;
+const isolated = [
+  'receive',
+  'send',
+  'toClient',
+  'own',
+  'socket',
+  'block',
+  'aggregate',
+  'timeout',
+] as const;
 
 test('a microbenchmark varies its unit of work, and the fit can tell all units apart', async () => {
   const samples = (await observed()).flatMap((each) => each.samples);

@@ -7,7 +7,8 @@ import { measureWorkload } from '../../src/engine/sim/profile/measure-workload.t
 import { type OptimizeOptions, optimize, type PlanDocument } from '../../src/index.ts';
 import { readPlan } from '../../src/language/plan/codec.ts';
 import { hostsOf } from '../../src/language/plan/machines.ts';
-import { loadTexts } from '../../src/language/plan/wording.ts';
+import { loadTexts, whyUnchanged } from '../../src/language/plan/wording.ts';
+import { groupGainMin } from '../../src/optimizer/extract/cost-model.ts';
 import { programOf, shippedSource } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
 
@@ -41,9 +42,19 @@ test('one client is served at the reciprocal of the latency', async () => {
 });
 
 test('no rewrite helps behind a single gateway', async () => {
-  const { shape, plan } = await planOf('voting', { load: { via: 'http' } });
+  const document = await planOf('voting', { load: { via: 'http' } });
+  const { shape, plan } = document;
+  expect(whyUnchanged(document)).toContain('The HTTP gateway is the bottleneck');
   expect([shape, plan.predicted.bottleneck]).toEqual(['direct', 'gateway']);
   expect(plan.predicted.throughput).toBeCloseTo(1e6 / (nodeModel.httpMicroseconds ?? 0));
+});
+
+test.for([
+  [{ objective: 'latency' }, 'No rewrite lowers the latency by more than the error'],
+  [{ objective: 'machines' }, 'No plan keeps this throughput on fewer machines'],
+  [{ alternative: 'direct' }, 'The search was restricted to `direct`'],
+] as const)('the report says why %j leaves voting unchanged', async ([options, reason]) => {
+  expect(whyUnchanged(await planOf('voting', options))).toContain(reason);
 });
 
 test('sixteen HTTP clients of Paxos get three hosts and no rewrite', soak, async () => {
@@ -75,6 +86,20 @@ test('the leaders of Paxos have hosts of their own, and the standbys do not', so
   expect(hostsWith(/^proposer.*:0$/).map((nodes) => nodes.length)).toEqual(Array(groups).fill(1));
   expect(hostsWith(/^proposer.*:1$/).every((nodes) => nodes.length > 1)).toBe(true);
   expect(frontier[0]?.machines).toBe(3);
+});
+
+test('large values get the fastest plan of the front, with one replica a host', soak, async () => {
+  const { name, text } = shippedSource('paxos');
+  const result = await optimize({ name, text: text.replace('bytes(16)', 'bytes(4096)') });
+  if (result.kind === 'err') throw new Error('Paxos has a plan');
+  const { plan, frontier } = result.value.document;
+  const affordable = frontier.filter(({ machines }) => machines <= 24);
+  const fastest = Math.max(...affordable.map(({ throughput }) => throughput));
+  expect(plan.predicted.throughput * (1 + groupGainMin)).toBeGreaterThanOrEqual(fastest);
+  const replicas = hostsOf(plan.placement ?? []).map(
+    (nodes) => nodes.filter((node) => node.startsWith('store')).length,
+  );
+  expect(Math.max(...replicas)).toBe(1);
 });
 
 test('only the replicas of Paxos pay for reordered messages', soak, async () => {

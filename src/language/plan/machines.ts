@@ -212,9 +212,11 @@ export function shareHosts(
   for (const { cost, members, taken } of sortedBy(turns, (each) => -each.cost)) {
     const free = machines.filter((machine) => !taken.includes(machine));
     const byLoad = sortedBy(free, ({ hosts }) => loadWith(lightest(hosts), at(members, 0), cost));
-    const chosen = acrossZones([...taken, ...byLoad])
-      .filter((machine) => !taken.includes(machine))
-      .slice(0, members.length);
+    const spread =
+      zones === 1
+        ? byLoad
+        : acrossZones([...taken, ...byLoad]).filter((machine) => !taken.includes(machine));
+    const chosen = spread.slice(0, members.length);
     taken.push(...chosen);
     const rotated = leastRepeating(chosen, members, ({ hosts }) => hosts.flat());
     for (const [index, { hosts }] of rotated.entries()) {

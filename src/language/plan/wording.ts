@@ -176,7 +176,9 @@ export function whyUnchanged(document: PlanDocument): string | null {
   const hasFasterPlan = maximizesThroughput(cost) && gain >= 1.005;
   if (!hasFasterPlan) {
     if (blocked.length > 0 || search.stop !== 'saturated') return null;
-    if (cost.objective === 'latency') return 'No rewrite lowers the latency.';
+    if (cost.objective === 'latency') {
+      return 'No rewrite lowers the latency by more than the error of the cost model.';
+    }
     if (!maximizesThroughput(cost)) return 'No plan keeps this throughput on fewer machines.';
     return `No rewrite helps under this cost model and machine limit. \`trace --why-not ${original.predicted.bottleneck}\` says why.`;
   }

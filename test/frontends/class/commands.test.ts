@@ -67,7 +67,7 @@ test('formatting a generated role keeps its code and its methods', async () => {
 test('a partitioned plan needs no source, and gives a seat to one caller', soak, async () => {
   copyFileSync(join(root, 'test/cases/services/seats.ts'), 'seats.ts');
   const { out } = await runProcess(['seats.ts', '--tolerate', '1']);
-  expect(out).toMatch(/[2-9] groups by key on batched paxos/);
+  expect(out).toContain('6 groups by key on batched paxos');
   expect(out).toContain('2 of 2 rewrites certified');
   rmSync('seats.ts');
   const { post } = await served('latest');
