@@ -13,18 +13,14 @@ export const FRAME_HEADER = 4;
 export const TAG_BYTES = 2;
 export const FRAGMENT = 9;
 const initialBytes = 1 << 12;
-/**
- * A buffer between these sizes is kept while it is at most `slackMax` times as large as its content. Growing
- * again costs a page fault for each 4 KiB, and the garbage causes collections.
- */
-const keptBytesMin = 1 << 20;
-const keptBytesMax = 16 << 20;
-const slackMax = 8;
+const keptBytesMax = 1 << 20;
 
 export class ByteWriter {
   bytes: Buffer = Buffer.allocUnsafeSlow(initialBytes);
   view: DataView = viewOf(this.bytes);
   at = 0;
+  /** The buffer of the last burst, until it is collected. A new one costs a page fault for each 4 KiB. */
+  #released: WeakRef<Buffer> | null = null;
 
   /** Ensures capacity for `count` more bytes. */
   ensure(count: number): void {
@@ -115,9 +111,10 @@ export class ByteWriter {
    * use.
    */
   reset(): void {
-    const keptBytes = Math.min(Math.max(keptBytesMin, slackMax * this.at), keptBytesMax);
     this.at = 0;
-    if (this.bytes.length > keptBytes) this.#replace(initialBytes);
+    if (this.bytes.length <= keptBytesMax) return;
+    this.#released = new WeakRef(this.bytes);
+    this.#use(Buffer.allocUnsafeSlow(initialBytes));
   }
 
   /**
@@ -126,20 +123,22 @@ export class ByteWriter {
    */
   detach(): void {
     this.at = 0;
-    this.#replace(Math.min(this.bytes.length, 1 << 16));
+    this.#use(Buffer.allocUnsafeSlow(Math.min(this.bytes.length, 1 << 16)));
   }
 
   #grow(sizeMin: number): void {
     const before = this.bytes;
     let size = before.length;
     while (size < sizeMin) size *= 2;
-    this.#replace(size);
+    const released = this.#released?.deref();
+    this.#released = null;
+    this.#use(released && released.length >= size ? released : Buffer.allocUnsafeSlow(size));
     before.copy(this.bytes, 0, 0, this.at);
   }
 
-  #replace(size: number): void {
-    this.bytes = Buffer.allocUnsafeSlow(size);
-    this.view = viewOf(this.bytes);
+  #use(bytes: Buffer): void {
+    this.bytes = bytes;
+    this.view = viewOf(bytes);
   }
 }
 

@@ -1,23 +1,34 @@
-/** A writer keeps a large buffer only while it needs one. */
+/** A writer holds a large buffer only while it needs one. */
 
 import { expect, test } from 'vitest';
 import { ByteWriter } from '../../../src/service/wire/byte-writer.ts';
 
 const MiB = 1 << 20;
 
-function capacityAfter(sizes: readonly number[]): number {
+function afterBurst(): { readonly writer: ByteWriter; readonly large: Buffer } {
   const writer = new ByteWriter();
-  for (const size of sizes) {
-    writer.claim(size);
-    writer.reset();
-  }
-  return writer.bytes.length;
+  writer.claim(3 * MiB);
+  const large = writer.bytes;
+  writer.reset();
+  return { writer, large };
 }
 
-test('the buffer of a large batch serves the next one', () => {
-  expect(capacityAfter([3 * MiB, 2 * MiB])).toBe(4 * MiB);
+test('an idle writer holds no large buffer', () => {
+  expect(afterBurst().writer.bytes.length).toBeLessThan(MiB);
 });
 
-test.each([[[3 * MiB, 100]], [[20 * MiB]]])('the buffer is released after %j bytes', (sizes) => {
-  expect(capacityAfter(sizes)).toBeLessThan(MiB);
+test('the next burst reuses the buffer, and keeps what it has written', () => {
+  const { writer, large } = afterBurst();
+  writer.u8(7);
+  writer.claim(2 * MiB);
+  expect(writer.bytes === large).toBe(true);
+  expect(writer.written()[0]).toBe(7);
+});
+
+test('a buffer that a socket still reads is not reused', () => {
+  const { writer, large } = afterBurst();
+  writer.claim(2 * MiB);
+  writer.detach();
+  writer.claim(2 * MiB);
+  expect(writer.bytes === large).toBe(false);
 });
