@@ -8,9 +8,9 @@ import type { Rejection } from '../../language/ir/sessions.ts';
 import { memberCount } from '../exec/topology.ts';
 import type { Fact } from '../exec/value.ts';
 import type { ClientEvent } from './history.ts';
-import { type Command, drawCommand, rejectionOf } from './workload.ts';
+import { type Command, type DrawContext, drawCommand, rejectionOf } from './workload.ts';
 
-export interface ClientOptions {
+export interface ClientOptions extends Pick<DrawContext, 'isStratified'> {
   readonly clients: number;
   /** Total number of commands, over all clients. */
   readonly commands: number;
@@ -105,6 +105,7 @@ export class Clients {
       client,
       id: this.#issued,
       prng: this.#prng,
+      isStratified: this.#options.isStratified === true,
       nowMs: () => now / 1000,
       members: (role) => memberCount(this.#program, role, this.#options.clients),
     });

@@ -36,8 +36,8 @@ export interface AdviceInput extends TrialContext {
   readonly routeClients: boolean;
   /** Predicts the best plan if clients routed their own messages, or null if that gains little. */
   readonly ifClientsRouted: () => Promise<FrontierPoint | null>;
-  /** True if the rules of the request include replication. */
-  readonly replicates: boolean;
+  /** The name of the request's rule that replicates lattice state, if it has one. */
+  readonly replicatingRule: string | undefined;
   /** The roles that more batchers or groups would relieve. Nothing blocks that. */
   readonly scalable: ReadonlySet<string>;
   readonly solver: Solver;
@@ -65,8 +65,8 @@ export async function advise(input: AdviceInput): Promise<Advice> {
   }
   // The clauses of a class are generated, so its author could not act on a blocked rewrite.
   if (input.checked.types.methods.size > 0) return { blocked: [], diagnoses };
-  const { notes, unblocked } = input.replicates
-    ? await adviseReplication(input)
+  const { notes, unblocked } = input.replicatingRule
+    ? await adviseReplication(input, input.replicatingRule)
     : { notes: [], unblocked: null };
   // A bound is only a fallback for a role without a remedy.
   const blocked = [

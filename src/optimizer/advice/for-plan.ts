@@ -38,7 +38,7 @@ export function adviceFor(best: CheckedPlan, search: PlanSearch, solver: Solver)
     document,
     extracted,
     ifClientsRouted,
-    replicates: request.rules.some(replicates),
+    replicatingRule: request.rules.find(replicates)?.name,
     scalable: new Set(expansions.all.flatMap(scalableRoles)),
     seed,
     functions,

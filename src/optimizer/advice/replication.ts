@@ -11,8 +11,6 @@ import type { BlockedRewrite, UncheckedPlan } from '../../language/plan/document
 import { channelSpan, staleFlags } from './edits.ts';
 import type { Suspect, TrialContext } from './trials.ts';
 
-const RULE = 'replicate/lattice';
-
 interface Input extends TrialContext {
   readonly document: UncheckedPlan;
   readonly routeClients: boolean;
@@ -27,11 +25,14 @@ export interface ReplicationAdvice {
 }
 
 /** Optimizes the program again with stale reads and routing clients, unless it has both already. */
-export async function adviseReplication(input: Input): Promise<ReplicationAdvice> {
+export async function adviseReplication(input: Input, rule: string): Promise<ReplicationAdvice> {
   const { checked, document, routeClients } = input;
   const only = (...notes: string[]): ReplicationAdvice => ({ notes, unblocked: null });
-  const applied = document.trace.filter(({ rule }) => rule === RULE);
-  const notes = [...applied.map((step) => `${step.at} ${step.summary}`), ...rejectionsIn(document)];
+  const applied = document.trace.filter((step) => step.rule === rule);
+  const notes = [
+    ...applied.map((step) => `${step.at} ${step.summary}`),
+    ...rejectionsIn(document, rule),
+  ];
   const reads = latticeReads(checked.program);
   if (notes.length > 0 || reads.length === 0) return only(...notes);
 
@@ -44,8 +45,8 @@ export async function adviseReplication(input: Input): Promise<ReplicationAdvice
   const edited = input.load(applyReplacements(checked.source.text, edits));
   const trial = edited && (await input.planOf(edited, { routeClients: true }));
   if (trial === null) return only();
-  const step = trial.trace.find(({ rule }) => rule === RULE);
-  if (step === undefined) return only(rejectionsIn(trial)[0] ?? futile);
+  const step = trial.trace.find((each) => each.rule === rule);
+  if (step === undefined) return only(rejectionsIn(trial, rule)[0] ?? futile);
 
   const { machines, predicted } = trial.plan;
   const needsRoutes = !routeClients && trial.cost.routeClients === true;
@@ -61,7 +62,7 @@ export async function adviseReplication(input: Input): Promise<ReplicationAdvice
   ].filter(Boolean);
   const unblocked = {
     role: step.at,
-    cause: { rule: RULE, span: channelSpan(checked, output), reason },
+    cause: { rule, span: channelSpan(checked, output), reason },
     throughput: predicted.throughput,
     machines,
     gainIfUnblocked: predicted.throughput / trial.original.predicted.throughput,
@@ -72,9 +73,9 @@ export async function adviseReplication(input: Input): Promise<ReplicationAdvice
   return { notes: [], unblocked };
 }
 
-function rejectionsIn({ declined }: UncheckedPlan): readonly string[] {
+function rejectionsIn({ declined }: UncheckedPlan, rule: string): readonly string[] {
   return declined
-    .filter(({ rule }) => rule === RULE)
+    .filter((each) => each.rule === rule)
     .map((each) => `none at ${each.at}: ${each.reason}`);
 }
 

@@ -16,8 +16,11 @@ import { runToCompletion, type TimeSliced } from '../../../base/time-slice.ts';
 import { namesReadBy } from '../../../language/ir/clause.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import type { BrokenDependencyText } from '../../../language/plan/document.ts';
-import type { CriticalPath, LoadProfile } from '../../../language/plan/load-profile.ts';
-import { peakRequests } from '../../../language/plan/load-profile.ts';
+import {
+  type CriticalPath,
+  type LoadProfile,
+  peakRequests,
+} from '../../../language/plan/load-profile.ts';
 import type { RuntimeFault } from '../../exec/fault.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { ArmedTimer } from '../../exec/machine.ts';
@@ -128,33 +131,43 @@ export function* measureLoadTimeSliced(
   yield* run.commands(options.warmup);
   const pathsOfWarmup = run.paths;
   if (hasBursts) yield* run.bursts(clients);
+  else yield* run.commands(fillingCommands(program, run, options));
   run.startCounting();
-  const counted = hasBursts ? run.bursts(options.commands) : run.commands(options.commands);
-  const { issued, answered } = yield* counted;
+  const isDivided = hasBursts || program.roles.some(({ groups }) => groups !== undefined);
+  const wanted = Math.max(options.commands, isDivided ? clientsPerBurst : 0);
+  const { issued, answered } = yield* hasBursts ? run.bursts(wanted) : run.commands(wanted);
   if (run.fault !== null) return err(run.fault);
   const isInterrupted = yield;
   const isUsable = saturates && answered === issued && !isInterrupted;
   const path = mostFrequent(hasBursts ? pathsOfWarmup : run.paths);
-  const tickCounts = isUsable
-    ? yield* saturatedCounts(deployment, run, cohortOn(path), options)
-    : {};
+  const saturation = isUsable && (yield* saturatedCounts(deployment, run, cohortOn(path), options));
   return ok({
     commands: issued,
     answered,
     ...run.counter.members(issued),
     keys: run.counter.keys(),
-    ...tickCounts,
+    ...(saturation && { saturation }),
     path,
     brokenDependencies: run.brokenDependencies.map(describeBrokenDependency),
-    commandsLeftOut: options.commands - issued,
+    commandsLeftOut: wanted - issued,
     isNominal: false,
   });
 }
 
-/** Enough for the cost of a batch to be a small part of that of its commands. */
+/** Enough for a batch to cost little beside its commands, and for two groups to get about equal shares. */
 const clientsPerBurst = 300;
 /** The work of a saturated run, in multiples of `workMax`. It limits the clients of a costly program. */
 const saturatedWorkFactor = 4;
+
+/**
+ * Returns the further commands after which most keys have a value, as in a running service. A read of an
+ * empty key is cheaper. They are at most one burst, so that all designs are counted in the same state.
+ */
+function fillingCommands({ workload }: Program, run: LoadRun, { limits }: LoadOptions): number {
+  const { keys = 0, commands = [] } = workload ?? {};
+  const affordable = Math.floor(limits.workMax / 2 / run.workPerCommand);
+  return commands.length > 1 ? Math.min(3 * keys, clientsPerBurst, affordable) : 0;
+}
 
 function* saturatedCounts(
   { program, clients: few }: Deployment,
@@ -229,7 +242,11 @@ class LoadRun {
     );
     this.#clientCount = clients;
     this.#cluster = new Cluster(deployment);
-    this.#clients = new Clients(program, { clients, commands }, Prng.fromSeed(options.seed));
+    this.#clients = new Clients(
+      program,
+      { clients, commands, isStratified: true },
+      Prng.fromSeed(options.seed),
+    );
     this.#retryUs = retryMs === null ? null : retryMs * 1000;
     // `startCounting` replaces this counter, so it needs no sizes of relations.
     this.counter = new LoadCounter(deployment, () => []);
