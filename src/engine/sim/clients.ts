@@ -8,9 +8,9 @@ import type { Rejection } from '../../language/ir/sessions.ts';
 import { memberCount } from '../exec/topology.ts';
 import type { Fact } from '../exec/value.ts';
 import type { ClientEvent } from './history.ts';
-import { type Command, type DrawContext, drawCommand, rejectionOf } from './workload.ts';
+import { type Command, drawCommand, rejectionOf } from './workload.ts';
 
-export interface ClientOptions extends Pick<DrawContext, 'isStratified'> {
+export interface ClientOptions {
   readonly clients: number;
   /** Total number of commands, over all clients. */
   readonly commands: number;
@@ -97,15 +97,15 @@ export class Clients {
 
   /**
    * Issues the client's next command. Returns null if all commands have been issued or the workload
-   * has none.
+   * has none. `stratum` is that of `DrawContext`.
    */
-  issue(client: number, now: number): ClientMessage | null {
+  issue(client: number, now: number, stratum?: number): ClientMessage | null {
     if (this.#issued >= this.#options.commands) return null;
     const command = drawCommand(this.#program, {
       client,
       id: this.#issued,
       prng: this.#prng,
-      isStratified: this.#options.isStratified === true,
+      stratum,
       nowMs: () => now / 1000,
       members: (role) => memberCount(this.#program, role, this.#options.clients),
     });

@@ -131,7 +131,8 @@ export function* measureLoadTimeSliced(
   yield* run.commands(options.warmup);
   const pathsOfWarmup = run.paths;
   if (hasBursts) yield* run.bursts(clients);
-  else yield* run.commands(fillingCommands(program, run, options));
+  // No time passes, or a checkpoint of all that state could fall among the few counted commands.
+  else yield* run.commands(fillingCommands(program, run, options), Infinity);
   run.startCounting();
   const isDivided = hasBursts || program.roles.some(({ groups }) => groups !== undefined);
   const wanted = Math.max(options.commands, isDivided ? clientsPerBurst : 0);
@@ -229,6 +230,8 @@ class LoadRun {
   readonly #retryUs: number | null;
   #inFlight: InFlightMessage[] = [];
   #issued = 0;
+  #stratum = 0;
+  #dueUs = 0;
   #work = 0;
   #member = 0;
 
@@ -242,11 +245,7 @@ class LoadRun {
     );
     this.#clientCount = clients;
     this.#cluster = new Cluster(deployment);
-    this.#clients = new Clients(
-      program,
-      { clients, commands, isStratified: true },
-      Prng.fromSeed(options.seed),
-    );
+    this.#clients = new Clients(program, { clients, commands }, Prng.fromSeed(options.seed));
     this.#retryUs = retryMs === null ? null : retryMs * 1000;
     // `startCounting` replaces this counter, so it needs no sizes of relations.
     this.counter = new LoadCounter(deployment, () => []);
@@ -287,9 +286,11 @@ class LoadRun {
    */
   *chooseMember(): TimeSliced<void> {
     const { prngState } = this.#clients;
+    const stratum = this.#stratum;
     let best = { member: 0, hops: Number.POSITIVE_INFINITY };
     for (let member = 0; member < this.#clients.membersMax; member++) {
       this.#clients.restorePrng(prngState);
+      this.#stratum = stratum;
       this.#clients.targetAll(member);
       this.paths = [];
       const { issued } = yield* this.commands(trialCommands);
@@ -318,21 +319,25 @@ class LoadRun {
   /**
    * Runs `count` commands in sequence, or fewer if the work budget is spent or the run is
    * interrupted. An unanswered command ends the phase, and the remaining ones count as unanswered.
+   * `rate` is in commands per second of simulated time.
    */
-  *commands(count: number): TimeSliced<{ readonly issued: number; readonly answered: number }> {
-    const stepUs = Math.floor(1_000_000 / this.#options.nominalRate);
+  *commands(
+    count: number,
+    rate: number = this.#options.nominalRate,
+  ): TimeSliced<{ readonly issued: number; readonly answered: number }> {
+    const stepUs = Math.floor(1_000_000 / rate);
     const before = this.#clients.answered;
     const answeredSoFar = (): number => this.#clients.answered - before;
     for (let done = 0; done < count && this.fault === null; done++) {
       const isInterrupted = yield;
       const shouldStop = isInterrupted || this.isOverBudget;
       if (done > 0 && shouldStop) return { issued: done, answered: answeredSoFar() };
-      const due = (this.#issued + 1) * stepUs;
-      yield* this.#fireUntil(due);
+      this.#dueUs += stepUs;
+      yield* this.#fireUntil(this.#dueUs);
       const client = this.#issued % this.#clientCount;
       const id = this.#issued++;
       const answeredBefore = this.#clients.answered;
-      const message = this.#clients.issue(client, this.#events.now);
+      const message = this.#clients.issue(client, this.#events.now, this.#stratum++);
       // The workload has no command to issue, so all commands count as unanswered.
       if (message === null) return { issued: count, answered: 0 };
       yield* this.#post(message);
@@ -350,7 +355,7 @@ class LoadRun {
       const isInterrupted = yield;
       if (isInterrupted && issued > 0) break;
       for (let client = 0; client < this.#clientCount && issued < count; client++, issued++) {
-        const message = this.#clients.issue(client, this.#events.now);
+        const message = this.#clients.issue(client, this.#events.now, this.#stratum++);
         if (message !== null) this.#send(message);
         this.#issued += 1;
       }

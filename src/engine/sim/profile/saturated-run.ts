@@ -206,7 +206,7 @@ class SaturatedRun {
     const { program, members } = this.#deployment;
     const { member, firstId, prng } = this.#started;
     const id = firstId + this.#issued++;
-    const command = drawCommand(program, { client, id, prng, members, isStratified: true });
+    const command = drawCommand(program, { client, id, prng, members, stratum: id });
     if (command === null) return;
     this.#pending.set(client, command);
     const destination = command.member ?? member % command.members;
