@@ -27,13 +27,20 @@ export function blockedLines(
   for (let complete = blocked.length; ; complete--) {
     const entries = blocked.flatMap((each, at) => {
       const heading = blockedHeading(document, each);
-      if (at >= complete) return [truncate(`  ${at + 1}. Line ${each.line}: ${heading}`, columns)];
+      const place = placeOf(document, each, columns);
+      if (at >= complete) return [truncate(`  ${at + 1}. ${place}: ${heading}`, columns)];
       const headingLines = wrap(`${at + 1}. ${heading}`, columns - 2, 3);
       return [...headingLines.map((line) => `  ${line}`), ...detailLines(document, each, stream)];
     });
     const lines = [...title.map((line) => `  ${line}`), ...entries];
     if (lines.length <= linesMax || complete === 1) return lines;
   }
+}
+
+/** Returns `FILE:LINE`. The file may be an imported one. */
+function placeOf({ program }: PlanDocument, { line, span }: Obstacle, columns: number): string {
+  const file = locationOf({ name: `${program.name}.ir`, text: program.text }, span);
+  return `${truncate(file.name.replace(/\.ir$/, ''), Math.floor(columns / 4))}.ir:${line}`;
 }
 
 function detailLines(
@@ -52,17 +59,18 @@ function detailLines(
 
 /** Formats the reason of an obstacle, and its line of the source with carets below it. */
 export function obstacleLines(
-  { program }: PlanDocument,
-  { reason, line, span }: Obstacle,
+  document: PlanDocument,
+  obstacle: Obstacle,
   stream: Stream,
 ): readonly string[] {
+  const { program } = document;
+  const { reason, span } = obstacle;
   const { columns, style } = stream;
-  const file = locationOf({ name: `${program.name}.ir`, text: program.text }, span);
   const index = lineIndex(program.text);
   const whole = lineSpan(index, positionAt(index, span.start).line);
   const part = (from: number, to: number): string =>
     visible(program.text.slice(from, Math.min(to, whole.end)).replaceAll('\t', ' '));
-  const place = `${truncate(file.name.replace(/\.ir$/, ''), Math.floor(columns / 4))}.ir:${line}`;
+  const place = placeOf(document, obstacle, columns);
   const room = Math.max(10, columns - indent.length - stringWidth(place) - 3);
   const marked = part(span.start, span.end);
   const after = part(span.end, whole.end);
