@@ -4,10 +4,16 @@ import { execFileSync } from 'node:child_process';
 
 const cwd = new URL('..', import.meta.url);
 
-/** Returns the short hash of `HEAD`. It says so if the compiler or the programs differ from that. */
+const measured = ['src', 'rules', 'protocols', 'cost-models', 'package-lock.json'];
+
+/**
+ * Returns the short hash of the last commit that changed the compiler or the programs, so a series can go
+ * on after its first runs are committed. It says so if they differ from that commit.
+ */
 export function currentCommit(): string {
   const git = (...args: readonly string[]): string =>
     execFileSync('git', args, { cwd, encoding: 'utf8' }).trim();
-  const changes = git('status', '--porcelain', 'src', 'rules', 'protocols', 'cost-models');
-  return git('rev-parse', '--short=8', 'HEAD') + (changes === '' ? '' : ' with changes');
+  const changes = git('status', '--porcelain', ...measured);
+  const commit = git('log', '-1', '--abbrev=8', '--format=%h', '--', ...measured);
+  return commit + (changes === '' ? '' : ' with changes');
 }
