@@ -45,7 +45,7 @@ test('the published speedup of Paxos exceeds the bound that unchanged replicas p
   const figures = paxos.map((each) => publishedRatio(each)?.toFixed(2));
   expect(figures).toEqual(['2.60', '2.60', '3.55']);
   const { proposer = 0, store = 1 } = times('protocols/paxos.ir', {});
-  expect(proposer / store).toBeCloseTo(2.04, 2);
+  expect(proposer / store).toBeCloseTo(2.05, 2);
 });
 
 test('with three proxies of each kind on 20 machines, the acceptors are the bottleneck of paxos.ir', () => {

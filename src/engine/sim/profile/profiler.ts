@@ -131,8 +131,7 @@ export function* measureLoadTimeSliced(
   yield* run.commands(options.warmup);
   const pathsOfWarmup = run.paths;
   if (hasBursts) yield* run.bursts(clients);
-  // No time passes, or a checkpoint of all that state could fall among the few counted commands.
-  else yield* run.commands(fillingCommands(program, run, options), Infinity);
+  else yield* run.fill(fillingCommands(program));
   run.startCounting();
   const isDivided = hasBursts || program.roles.some(({ groups }) => groups !== undefined);
   const wanted = Math.max(options.commands, isDivided ? clientsPerBurst : 0);
@@ -157,17 +156,16 @@ export function* measureLoadTimeSliced(
 
 /** Enough for a batch to cost little beside its commands, and for two groups to get about equal shares. */
 const clientsPerBurst = 300;
-/** The work of a saturated run, in multiples of `workMax`. It limits the clients of a costly program. */
-const saturatedWorkFactor = 4;
+/** The work of a saturated run, or of filling the keys, in multiples of `workMax`. */
+const extraWorkFactor = 4;
 
 /**
  * Returns the further commands after which most keys have a value, as in a running service. A read of an
  * empty key is cheaper. They are at most one burst, so that all designs are counted in the same state.
  */
-function fillingCommands({ workload }: Program, run: LoadRun, { limits }: LoadOptions): number {
+function fillingCommands({ workload }: Program): number {
   const { keys = 0, commands = [] } = workload ?? {};
-  const affordable = Math.floor(limits.workMax / 2 / run.workPerCommand);
-  return commands.length > 1 ? Math.min(3 * keys, clientsPerBurst, affordable) : 0;
+  return commands.length > 1 ? Math.min(3 * keys, clientsPerBurst) : 0;
 }
 
 function* saturatedCounts(
@@ -181,7 +179,7 @@ function* saturatedCounts(
   const isFixed = program.roles.some(
     ({ name, external, size }) => external && (size !== null || read.has(name)),
   );
-  const affordable = Math.ceil((saturatedWorkFactor * workMax) / run.workPerCommand);
+  const affordable = Math.ceil((extraWorkFactor * workMax) / run.workPerCommand);
   const many = run.isOverBudget ? Math.min(cohort, affordable) : cohort;
   const limits = { ...defaultExecLimits, onFault: 'skip' } as const;
   const clients = isFixed ? few : many;
@@ -233,6 +231,7 @@ class LoadRun {
   #stratum = 0;
   #dueUs = 0;
   #work = 0;
+  #workMax: number;
   #member = 0;
 
   constructor(deployment: Deployment, options: LoadOptions) {
@@ -240,6 +239,7 @@ class LoadRun {
     const commands = Number.POSITIVE_INFINITY;
     const retryMs = retryMsOf(program);
     this.#options = options;
+    this.#workMax = options.limits.workMax;
     this.#dependencies = new DependencyMonitor(program, (broken) =>
       this.brokenDependencies.push(broken),
     );
@@ -252,7 +252,7 @@ class LoadRun {
   }
 
   get isOverBudget(): boolean {
-    return this.#work > this.#options.limits.workMax;
+    return this.#work > this.#workMax;
   }
 
   get workPerCommand(): number {
@@ -285,12 +285,10 @@ class LoadRun {
    * that are counted later do not depend on the number of members.
    */
   *chooseMember(): TimeSliced<void> {
-    const { prngState } = this.#clients;
-    const stratum = this.#stratum;
+    const rewind = this.#markDraws();
     let best = { member: 0, hops: Number.POSITIVE_INFINITY };
     for (let member = 0; member < this.#clients.membersMax; member++) {
-      this.#clients.restorePrng(prngState);
-      this.#stratum = stratum;
+      rewind();
       this.#clients.targetAll(member);
       this.paths = [];
       const { issued } = yield* this.commands(trialCommands);
@@ -300,6 +298,30 @@ class LoadRun {
     }
     this.#member = best.member;
     this.#clients.targetAll(best.member);
+  }
+
+  /**
+   * Runs commands that leave only their state. They have a budget of their own, and change no later draw.
+   * No time passes, or a checkpoint of that state could fall among the few counted commands.
+   */
+  *fill(count: number): TimeSliced<void> {
+    if (this.isOverBudget) return;
+    const rewind = this.#markDraws();
+    const left = this.#workMax - this.#work;
+    this.#workMax = this.#work + extraWorkFactor * this.#options.limits.workMax;
+    yield* this.commands(count, Infinity);
+    this.#workMax = this.#work + left;
+    rewind();
+  }
+
+  /** Returns a function after which the clients draw the same commands as they would now. */
+  #markDraws(): () => void {
+    const { prngState } = this.#clients;
+    const stratum = this.#stratum;
+    return () => {
+      this.#clients.restorePrng(prngState);
+      this.#stratum = stratum;
+    };
   }
 
   *boot(): TimeSliced<void> {
