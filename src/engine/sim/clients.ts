@@ -97,15 +97,14 @@ export class Clients {
 
   /**
    * Issues the client's next command. Returns null if all commands have been issued or the workload
-   * has none. `stratum` is that of `DrawContext`.
+   * has none.
    */
-  issue(client: number, now: number, stratum?: number): ClientMessage | null {
+  issue(client: number, now: number): ClientMessage | null {
     if (this.#issued >= this.#options.commands) return null;
     const command = drawCommand(this.#program, {
       client,
       id: this.#issued,
       prng: this.#prng,
-      stratum,
       nowMs: () => now / 1000,
       members: (role) => memberCount(this.#program, role, this.#options.clients),
     });

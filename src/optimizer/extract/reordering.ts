@@ -18,10 +18,8 @@ export function* tablesWithReordering(
   model: CostModel,
   tablesOf: (loads: Measured) => TimeSliced<readonly PlanTable[]>,
 ): TimeSliced<readonly PlanTable[]> {
-  const { saturation } = measured.profile;
-  if (saturation === undefined) return yield* tablesOf(measured);
-  const ticks = { ...saturation.ticks, ...saturation.reordered };
-  const profile = { ...measured.profile, saturation: { ...saturation, ticks } };
+  const { saturated, reordered } = measured.profile;
+  const profile = { ...measured.profile, saturated: { ...saturated, ...reordered } };
   const slowed = { ...measured, profile };
   const [before, after] = [roleTimes(measured, model), roleTimes(slowed, model)];
   const sensitive = [...after.keys()].filter(

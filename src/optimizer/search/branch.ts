@@ -183,13 +183,17 @@ async function profileCuts(
   if (intermediate.kind === 'err') return intermediate;
 
   // Observers would keep every input off the fast path, so changed programs inherit the ticks.
-  const { saturation, followerShares = {} } = expansion.profile;
+  const { saturated: ticks = {}, reordered = {}, largeRelations = [] } = expansion.profile;
+  const { followerShares = {}, deferredWrites = {} } = expansion.profile;
   const inheriting = (each: Measured): Measured => ({
     program: each.program,
     profile: {
       ...withBusiestMembers(each.program, each.profile, request.model),
-      ...(saturation && { saturation }),
+      saturated: ticks,
+      reordered,
+      largeRelations,
       followerShares,
+      deferredWrites,
     },
     counts: expansion.counts ?? [],
   });
