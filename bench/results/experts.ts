@@ -66,7 +66,7 @@ export const expertsCases: readonly ExpertsCase[] = [
   },
   // With one p2a proxy and two p2b proxies, acceptors with two partitions fit into 20 machines. The
   // published layout has three proxies of each kind and unpartitioned acceptors, which are limited
-  // by their disks to a predicted 1.42x.
+  // by their disks to a predicted 1.43x.
   paxos('Paxos, 20 machines', { f: 1, machines: 20 }, { p2aProxies: 1, p2bProxies: 2, shards: 2 }),
   paxos('Paxos, 29 machines', { f: 1, machines: 29 }, { p2aProxies: 3, p2bProxies: 3, shards: 3 }),
   paxos('Paxos, f = 2', { f: 2, machines: 46 }, { p2aProxies: 3, p2bProxies: 3, shards: 3 }),

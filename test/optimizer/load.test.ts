@@ -9,6 +9,7 @@ import { readPlan } from '../../src/language/plan/codec.ts';
 import { hostsOf } from '../../src/language/plan/machines.ts';
 import { loadTexts, whyUnchanged } from '../../src/language/plan/wording.ts';
 import { groupGainMin } from '../../src/optimizer/extract/cost-model.ts';
+import { sweep } from '../../src/optimizer/extract/throughput.ts';
 import { programOf, shippedSource } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
 
@@ -88,7 +89,7 @@ test('the leaders of Paxos have hosts of their own, and the standbys do not', so
   expect(frontier[0]?.machines).toBe(3);
 });
 
-test('large values get the fastest plan of the front, with one replica a host', soak, async () => {
+test('large values get the fastest plan, and no replica stalls another group', soak, async () => {
   const { name, text } = shippedSource('paxos');
   const result = await optimize({ name, text: text.replace('bytes(16)', 'bytes(4096)') });
   if (result.kind === 'err') throw new Error('Paxos has a plan');
@@ -96,19 +97,27 @@ test('large values get the fastest plan of the front, with one replica a host', 
   const affordable = frontier.filter(({ machines }) => machines <= 24);
   const fastest = Math.max(...affordable.map(({ throughput }) => throughput));
   expect(plan.predicted.throughput * (1 + groupGainMin)).toBeGreaterThanOrEqual(fastest);
-  const replicas = hostsOf(plan.placement ?? []).map(
-    (nodes) => nodes.filter((node) => node.startsWith('store')).length,
+  const withReplicas = hostsOf(plan.placement ?? []).filter((nodes) => /store/.test(nodes.join()));
+  const groupsByHost = withReplicas.map(
+    (nodes) => new Set(nodes.map((node) => /\.\d+/.exec(node)?.[0])).size,
   );
-  expect(Math.max(...replicas)).toBe(1);
+  expect(new Set(groupsByHost)).toEqual(new Set([1]));
+  // The binary search over the periods relies on this.
+  const { periods, at } = sweep(
+    result.value.branches.flatMap(({ tables }) => tables),
+    24,
+  );
+  const machines = periods.map((_, index) => at(index)?.machines ?? Number.MAX_VALUE);
+  expect(machines).toEqual(machines.toSorted((a, b) => b - a));
 });
 
 test('only the replicas of Paxos pay for reordered messages', soak, async () => {
   const program = programOf(shippedSource('paxos'));
   const profile = await measureWorkload(program, { seed: 0, functions: {}, saturates: true });
   if (profile.kind === 'err') throw new Error('paxos.ir runs');
-  const { saturated = {}, reordered = {} } = profile.value;
-  const slowed = Object.keys(saturated).filter(
-    (role) => (reordered[role]?.fullTicks ?? 0) > (saturated[role]?.fullTicks ?? 0) + 0.5,
+  const { ticks = {}, reordered = {} } = profile.value.saturation ?? {};
+  const slowed = Object.keys(ticks).filter(
+    (role) => (reordered[role]?.fullTicks ?? 0) > (ticks[role]?.fullTicks ?? 0) + 0.5,
   );
   expect(slowed).toEqual(['store']);
   // Partitioned proxy leaders therefore lose even among the plans that may have them.

@@ -97,14 +97,15 @@ export class Clients {
 
   /**
    * Issues the client's next command. Returns null if all commands have been issued or the workload
-   * has none.
+   * has none. `stratum` is that of `DrawContext`.
    */
-  issue(client: number, now: number): ClientMessage | null {
+  issue(client: number, now: number, stratum?: number): ClientMessage | null {
     if (this.#issued >= this.#options.commands) return null;
     const command = drawCommand(this.#program, {
       client,
       id: this.#issued,
       prng: this.#prng,
+      stratum,
       nowMs: () => now / 1000,
       members: (role) => memberCount(this.#program, role, this.#options.clients),
     });

@@ -44,6 +44,8 @@ export interface DrawContext {
   readonly nowMs?: () => number;
   /** Returns the number of members of a role. */
   readonly members: (role: string) => number;
+  /** A running number that decides the kind of command, so that even a short run has the declared mix. */
+  readonly stratum?: number | undefined;
 }
 
 /** Limits the workload to `keysMax` keys, so that commands are more likely to conflict. */
@@ -107,16 +109,22 @@ export interface Choice {
 
 /** Draws a command by weight, with its key. Returns null if the workload has no commands. */
 export function drawCommand(program: Program, draw: DrawContext): Command | null {
-  const choice = drawChoice(program, draw.prng);
+  const choice = drawChoice(program, draw.prng, draw.stratum);
   return choice === null ? null : commandOf(program, choice, draw);
 }
 
+/** The fractional parts of its multiples cover the unit interval more evenly than those of any other number. */
+const goldenRatio = (1 + Math.sqrt(5)) / 2;
+
 /** The first half of `drawCommand`, for a client whose request id depends on the channel. */
-export function drawChoice({ workload }: Program, prng: Prng): Choice | null {
+export function drawChoice({ workload }: Program, prng: Prng, stratum?: number): Choice | null {
   if (workload === null) return null;
   const total = sum(workload.commands.map(({ weight }) => weight));
   if (total === 0) return null;
-  const kind = commandAt(workload.commands, prng.below(total));
+  // The number is drawn in any case, so that a stratum changes no key.
+  const drawn = prng.below(total);
+  const position = stratum === undefined ? drawn : total * ((stratum * goldenRatio) % 1);
+  const kind = commandAt(workload.commands, position);
   const key = drawKey(Math.max(workload.keys, 1), workload.zipf, prng);
   return { kind, key };
 }

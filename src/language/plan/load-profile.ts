@@ -7,14 +7,8 @@
 export const peakRequests = 4096;
 
 export interface LoadProfile {
-  /** By role. Absent unless the cost model describes an engine that batches its inputs. */
-  readonly saturated?: Readonly<Record<string, TickCounts>>;
-  /** The same if the messages of other processes overtake each other, as those of partitions do. */
-  readonly reordered?: Readonly<Record<string, TickCounts>>;
-  /** The relations, as `role.relation`, that are too large for the caches at saturation. */
-  readonly largeRelations?: readonly string[];
-  /** By durable relation, as `role.relation`: what timers write to disk once the commands are answered. */
-  readonly deferredWrites?: Readonly<Record<string, DeferredWrites>>;
+  /** Absent unless the cost model describes an engine that batches its inputs. */
+  readonly saturation?: Saturation;
   /** The number of commands that were counted. */
   readonly commands: number;
   /**
@@ -35,6 +29,18 @@ export interface LoadProfile {
    * began.
    */
   readonly path: CriticalPath | null;
+}
+
+/** The counts of a saturated run. */
+export interface Saturation {
+  /** By role. */
+  readonly ticks: Readonly<Record<string, TickCounts>>;
+  /** The same if the messages of other processes overtake each other, as those of partitions do. */
+  readonly reordered: Readonly<Record<string, TickCounts>>;
+  /** The relations, as `role.relation`, that are too large for the caches. */
+  readonly largeRelations: readonly string[];
+  /** By durable relation, as `role.relation`: what timers write to disk once the commands are answered. */
+  readonly deferredWrites: Readonly<Record<string, DeferredWrites>>;
 }
 
 /** What the busiest process of a role does per command when the deployment is saturated. */

@@ -190,15 +190,10 @@ export function shareHosts(
   costOf: NodeCost,
 ): SharedHosts {
   const loadOf = (nodes: readonly PlacedNode[]): number =>
-    sum(nodes.map((node) => costOf(node, nodes)));
+    nodes.reduce((total, node) => total + costOf(node, nodes), 0);
   const loads = new Map<readonly PlacedNode[], number>();
   const lightest = (hosts: readonly PlacedNode[][]) =>
     hosts.reduce((a, b) => ((loads.get(b) ?? 0) < (loads.get(a) ?? 0) ? b : a));
-  // Only the nodes of one group make each other cheaper.
-  const loadWith = (host: readonly PlacedNode[], member: readonly PlacedNode[], own: number) =>
-    host.some(({ group }) => group === at(member, 0).group)
-      ? loadOf([...host, ...member])
-      : (loads.get(host) ?? 0) + own;
   const machines = upTo(count).map((number) => ({
     zone: number % zones,
     hosts: upTo(cores).map((): PlacedNode[] => []),
@@ -209,9 +204,9 @@ export function shareHosts(
     const byCost = groupBy(peers, loadOf);
     return Array.from(byCost, ([cost, members]) => ({ cost, members, taken }));
   });
-  for (const { cost, members, taken } of sortedBy(turns, (each) => -each.cost)) {
+  for (const { members, taken } of sortedBy(turns, (each) => -each.cost)) {
     const free = machines.filter((machine) => !taken.includes(machine));
-    const byLoad = sortedBy(free, ({ hosts }) => loadWith(lightest(hosts), at(members, 0), cost));
+    const byLoad = sortedBy(free, ({ hosts }) => loadOf(lightest(hosts).concat(at(members, 0))));
     const spread =
       zones === 1
         ? byLoad

@@ -23,7 +23,7 @@ export function withBusiestMembers<P extends LoadProfile>(
   model: Pick<CostModel, 'work'>,
 ): P {
   // The counts of ticks are those of one member, and would hide the differences.
-  const perCommand = { ...profile, saturated: {} };
+  const { saturation: _, ...perCommand }: LoadProfile = profile;
   const microsecondsOf = (member: RoleLoad): number => {
     const role = defined(roleNamed(program, member.role), 'a profiled role');
     const load = wholeRoleLoad(role, { program, profile: { ...perCommand, roles: [member] } });

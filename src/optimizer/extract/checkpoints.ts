@@ -8,9 +8,13 @@
 import { sum } from '../../base/collections.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { membersOf } from '../../language/ir/size.ts';
-import { type LoadProfile, peakRequests } from '../../language/plan/load-profile.ts';
+import {
+  type LoadProfile,
+  peakRequests,
+  type Saturation,
+} from '../../language/plan/load-profile.ts';
 import { type Measured, roleLoads } from './component-load.ts';
-import { type CostModel, timeOf } from './cost-model.ts';
+import { type CostModel, NO_WORK, timeOf } from './cost-model.ts';
 
 /** A busy group is assumed to take one checkpoint in this much CPU time of its members, in microseconds. */
 const intervalUs = 1e6;
@@ -29,15 +33,30 @@ export function withAmortizedCheckpoints<P extends LoadProfile>(
   profile: P,
   model: CostModel,
 ): P {
-  const withoutWrites = { program, profile: { ...profile, deferredWrites: {} } };
-  const commands = intervalUs / groupTime(withoutWrites, model);
+  const { saturation } = profile;
+  if (saturation === undefined) return profile;
+  const writing = (deferredWrites: Saturation['deferredWrites']): P => ({
+    ...profile,
+    saturation: { ...saturation, deferredWrites },
+  });
+  const commands = intervalUs / groupTime({ program, profile: writing({}) }, model);
   const clients = model.load?.clients ?? peakRequests;
   // The chance that a command is the last one of its client before the checkpoint.
   const share = clients / (clients + commands);
-  const entries = Object.entries(profile.deferredWrites ?? {}).map(([relation, writes]) => {
+  const entries = Object.entries(saturation.deferredWrites).map(([relation, writes]) => {
     const { records, recordBytes, isCheckpoint } = writes;
     const amortized = { ...writes, records: share * records, recordBytes: share * recordBytes };
     return [relation, isCheckpoint ? amortized : writes] as const;
   });
-  return { ...profile, deferredWrites: Object.fromEntries(entries) };
+  return writing(Object.fromEntries(entries));
+}
+
+/** Returns the microseconds per command for which the checkpoints of a role stop its host. */
+export function checkpointTime({ profile }: Measured, role: string, model: CostModel): number {
+  const times = Object.entries(profile.saturation?.deferredWrites ?? {})
+    .filter(([relation, { isCheckpoint }]) => isCheckpoint && relation.startsWith(`${role}.`))
+    .map(([, { records, recordBytes }]) =>
+      timeOf({ ...NO_WORK, record: records, recordByte: recordBytes }, model.work),
+    );
+  return sum(times);
 }

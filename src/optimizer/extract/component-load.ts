@@ -115,13 +115,12 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
   const convertsPacks = count([...calling('pack'), ...calling('unpack')]) > 0;
   const largestBytes = Math.max(0, ...received.map(({ traffic }) => traffic.bytes));
   const kept = keptRelations(view, load);
-  const { largeRelations = [] } = measured.profile;
+  const { largeRelations = [], deferredWrites = {} } = measured.profile.saturation ?? {};
   const large = kept.filter(({ name }) => largeRelations.includes(`${load.role}.${name}`));
   const filled = kept.filter(({ isOverwritten }) => !isOverwritten);
   const hashed = filled.filter(({ isRing }) => !isRing);
   const records = Math.min(ticks.records, 2 * writes);
   const recordBytes = records === 0 ? 0 : (ticks.recordBytes * records) / ticks.records;
-  const { deferredWrites = {} } = measured.profile;
   const heads = new Set(facts.map(({ head }) => head.relation));
   const deferred = [...heads].flatMap((name) => deferredWrites[`${load.role}.${name}`] ?? []);
   const work: Work = {
@@ -176,7 +175,7 @@ function ticksOf(
   load: RoleLoad,
   { inputs, facts }: { readonly inputs: number; readonly facts: number },
 ): TickCounts {
-  const counts = profile.saturated?.[load.role];
+  const counts = profile.saturation?.ticks[load.role];
   const allInputs = sum(Object.values(load.received).map(({ messages }) => messages));
   const { clauses = [] } = roleNamed(program, load.role) ?? {};
   const allFacts = sum(clauses.map(({ id }) => load.derived[id] ?? load.sent[id]?.messages ?? 0));

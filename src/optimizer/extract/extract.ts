@@ -235,10 +235,8 @@ function chooseByThroughput(problem: Problem): PlanForest | null {
   const smallestNear = ({ period }: PlanForest): PlanForest => {
     // A plan with shared hosts is smaller than the original, but that is no reason to accept a slower one.
     const slowest = Math.min(period * margin, period <= original ? original : Infinity);
-    const smallest = cheapestPlan(tables, slowest) ?? best;
-    // Greedy packing may need more hosts for a longer period, and the binary search then misses a plan.
-    const fastest = fastestWithin(periodSweep, smallest.machines) ?? smallest;
-    return fastest.period <= slowest ? fastest : smallest;
+    const { machines } = cheapestPlan(tables, slowest) ?? best;
+    return fastestWithin(periodSweep, machines) ?? best;
   };
   const nearBest = smallestNear(best);
   const nearThat = smallestNear(nearBest);

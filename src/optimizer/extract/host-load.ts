@@ -13,6 +13,8 @@ export interface RoleCost {
   readonly period: number;
   /** The part of `period` that goes to waking up and to sockets. Messages inside a host need neither. */
   readonly network: number;
+  /** The part of `period` that goes to checkpoints. */
+  readonly checkpoints: number;
   /** The load of each further member, as a share of the first one's. */
   readonly followerShare: number;
   readonly members: number;
@@ -23,10 +25,11 @@ export interface RoleCost {
 /** Returns the costs of the roles of a plan without cuts. */
 export function roleCosts({ table, trees }: PlanForest): ReadonlyMap<string, RoleCost> {
   const costs = trees.flatMap(leavesOfTree).map(({ leaf, period }, index) => {
-    const { role, followerShare = 1 } = at(table.roles, index);
+    const { role, followerShare = 1, checkpointTime = 0 } = at(table.roles, index);
     const cost: RoleCost = {
       period,
       network: Math.min(period, networkTime(leaf, table.model)),
+      checkpoints: 1e6 * checkpointTime,
       followerShare,
       members: membersOf(table.searched.base, role),
       neighbours: neighboursOf(leaf),
@@ -42,13 +45,19 @@ export function nodeCostOf(costs: ReadonlyMap<string, RoleCost>): NodeCost {
   const shareOf = (node: PlacedNode): number =>
     node.member === 0 ? 1 : costOf(node).followerShare;
   return (node, host) => {
-    const { period, network, neighbours } = costOf(node);
-    const peers = host.filter(({ role, group }) => role !== node.role && group === node.group);
-    const localShares = peers.map((peer) => {
-      const ofRole = neighbours.get(peer.role) ?? 0;
-      return (ofRole * shareOf(peer)) / activeMembers(costOf(peer));
-    });
-    return shareOf(node) * (period - network * Math.min(1, sum(localShares)));
+    const { period, network, checkpoints, neighbours } = costOf(node);
+    let localShare = 0;
+    let stalledShare = 0;
+    for (const peer of host) {
+      // The replicas of a group pause together. Another group with a node here waits for them too.
+      if (peer.group !== node.group) stalledShare = Math.max(stalledShare, shareOf(peer));
+      else if (peer.role !== node.role) {
+        const ofRole = neighbours.get(peer.role) ?? 0;
+        localShare += (ofRole * shareOf(peer)) / activeMembers(costOf(peer));
+      }
+    }
+    const saved = network * Math.min(1, localShare);
+    return shareOf(node) * (period + checkpoints * stalledShare - saved);
   };
 }
 

@@ -15,6 +15,7 @@ import type { Hardware } from '../../language/plan/machines.ts';
 import type { ComponentView } from '../rewrite/component-view.ts';
 import type { Forward, Policy } from '../rewrite/language.ts';
 import type { PlanNode } from '../rewrite/space.ts';
+import { checkpointTime } from './checkpoints.ts';
 import { type ComponentLoad, type Count, componentLoad, type Measured } from './component-load.ts';
 import { type CostModel, fixedTimeOf, timeOf } from './cost-model.ts';
 import type { Counts } from './count.ts';
@@ -113,6 +114,8 @@ export interface RoleTable {
   readonly cyclic: boolean;
   /** The load of each further member, as a share of the first one's. */
   readonly followerShare?: number;
+  /** The microseconds per command that a member spends on checkpoints. */
+  readonly checkpointTime?: number;
 }
 
 export interface PlanTable {
@@ -168,6 +171,7 @@ function* roleTable(role: string, plan: ClassId, context: Context): TimeSliced<R
     classes: order.map((id) => ({ id, nodes: nodes.get(id) ?? [] })),
     cyclic: sccs.some((scc) => scc.cyclic),
     followerShare: context.measured.profile.followerShares?.[role] ?? 1,
+    checkpointTime: checkpointTime(context.measured, role, context.model),
   };
 }
 

@@ -18,8 +18,10 @@ export function* tablesWithReordering(
   model: CostModel,
   tablesOf: (loads: Measured) => TimeSliced<readonly PlanTable[]>,
 ): TimeSliced<readonly PlanTable[]> {
-  const { saturated, reordered } = measured.profile;
-  const profile = { ...measured.profile, saturated: { ...saturated, ...reordered } };
+  const { saturation } = measured.profile;
+  if (saturation === undefined) return yield* tablesOf(measured);
+  const ticks = { ...saturation.ticks, ...saturation.reordered };
+  const profile = { ...measured.profile, saturation: { ...saturation, ticks } };
   const slowed = { ...measured, profile };
   const [before, after] = [roleTimes(measured, model), roleTimes(slowed, model)];
   const sensitive = [...after.keys()].filter(

@@ -121,7 +121,8 @@ function scaled(role: RoleTable, count: Count, value: number): RoleTable {
     }));
     // Further batchers are worth having only if clients use them.
     const followerShare = counted === null ? (role.followerShare ?? 1) : 1;
-    known.set(key, { ...role, classes, followerShare });
+    const checkpointTime = (role.checkpointTime ?? 0) * share;
+    known.set(key, { ...role, classes, followerShare, checkpointTime });
   }
   return defined(known.get(key), 'it was just added');
 }

@@ -1,15 +1,14 @@
 /**
  * Plans in which nodes share hosts (ADR 49). A host costs the sum of its nodes, and has a gateway.
  *
- * Co-location is the inverse of decoupling, so only plans without cuts are packed. Their numbers of
- * batchers and groups are the smallest with which each node alone meets the period, or the next larger
- * ones. Smaller nodes may fill the hosts better.
+ * Co-location is the inverse of decoupling, so only plans without cuts are packed. They need enough
+ * batchers and groups for each node alone to meet the period. More of them may fill the hosts better, but
+ * each adds work. A longer period only adds candidates, so it never needs more hosts.
  */
 
 import { at } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
 import { memoized } from '../../base/memoized.ts';
-import { sortedBy } from '../../base/order.ts';
 import { describeRoles } from '../../language/plan/describe.ts';
 import {
   fewestMachines,
@@ -35,10 +34,15 @@ const periodStep = 1.01;
 
 /** Returns the table's plan on the fewest shared hosts that meet `period`, or null if it has none. */
 export function cheapestShared(table: PlanTable, period: number): PlanForest | null {
-  const fewest = packerFor(table, period);
-  const next = fewest && packerFor(table, fewest.heaviest - 1);
-  const plans = [fewest, next].flatMap((packer) => packer?.cheapest(period) ?? []);
-  return sortedBy(plans, ({ machines }) => machines)[0] ?? null;
+  let best: PlanForest | null = null;
+  for (let heaviestMax = period; ; ) {
+    const packer = packerFor(table, heaviestMax);
+    if (packer === null || packer.heaviest > heaviestMax) return best;
+    const hostsMax: number = (best?.machines ?? nodesMax) - 1;
+    if (packer.fewestHosts(period) > hostsMax) return best;
+    best = packer.cheapest(period, hostsMax) ?? best;
+    heaviestMax = packer.heaviest - 1;
+  }
 }
 
 /** Returns periods from the whole work on one host, down to an equal share of it on `hostsMax`. */
@@ -54,14 +58,17 @@ export function sharedPeriods(table: PlanTable, hostsMax: number): readonly numb
 }
 
 /**
- * Returns the most throughput that any packing on as many hosts could add to a plan, as a fraction.
- * No host can have less than the heaviest node, or than an equal share of all work.
+ * Returns a lower bound on the shared hosts that meet `period`. No host can have less than the heaviest
+ * node, or than an equal share of all work, and the fewest groups have the least work.
  */
+export function fewestSharedHosts(table: PlanTable, period: number): number {
+  return packerFor(table, period)?.fewestHosts(period) ?? Infinity;
+}
+
+/** Returns the most throughput that any packing on as many hosts could add to a plan, as a fraction. */
 export function placementGap(tables: readonly PlanTable[], plan: PlanForest): number {
-  const mayMeet = (table: PlanTable, period: number): boolean => {
-    const hosts = packerFor(table, period)?.fewestHosts(period) ?? Infinity;
-    return hosts <= plan.machines;
-  };
+  const mayMeet = (table: PlanTable, period: number): boolean =>
+    fewestSharedHosts(table, period) <= plan.machines;
   let bound = plan.period;
   while (tables.some((table) => mayMeet(table, bound / periodStep))) bound /= periodStep;
   return plan.period / bound - 1;
@@ -76,8 +83,15 @@ const withoutCuts = memoized((table: PlanTable): PlanTable => {
 });
 
 const packers = memoized((_: PlanTable) => new Map<string, Packer>());
+const packersByPeriod = memoized((_: PlanTable) => new Map<number, Packer | null>());
 
 function packerFor(table: PlanTable, period: number): Packer | null {
+  const known = packersByPeriod(table);
+  if (!known.has(period)) known.set(period, packerOfCounts(table, period));
+  return known.get(period) ?? null;
+}
+
+function packerOfCounts(table: PlanTable, period: number): Packer | null {
   const { sharedOn } = table;
   const counts = sharedOn && cheapestCounts(withoutCuts(table), period);
   if (!counts) return null;
@@ -108,18 +122,21 @@ class Packer {
     return Math.max(...Array.from(this.#costs.values(), ({ period }) => period));
   }
 
-  /** Returns a lower bound on the hosts that meet `period`. It takes every message for a local one. */
+  /** Returns a lower bound on the hosts that meet `period`. */
   fewestHosts(period: number): number {
     if (this.heaviest > period) return Infinity;
-    const times = this.#roles.map(({ name, instances, groups = 1 }) => {
+    const times = this.#roles.map(({ name, origin, instances, groups = 1 }) => {
       const cost = this.#costs.get(name);
-      return cost ? groups * instances * activeMembers(cost) * (cost.period - cost.network) : 0;
+      if (cost === undefined) return 0;
+      // Members that must stay apart have together at most one member's messages inside their hosts.
+      const local = this.#hardware.spares.has(origin) ? activeMembers(cost) : 1;
+      return groups * instances * (activeMembers(cost) * cost.period - local * cost.network);
     });
     const total = sum(times) + 1e6 * gatewayTimeOf(this.#apart.table.model);
     return Math.max(Math.ceil(total / period), fewestMachines(this.#roles, this.#hardware.spares));
   }
 
-  cheapest(period: number): PlanForest | null {
+  cheapest(period: number, hostsMax: number): PlanForest | null {
     const { cores, spares } = this.#hardware;
     const nodes = nodeCount(this.#roles);
     if (nodes > nodesMax) return null;
@@ -127,7 +144,7 @@ class Packer {
     const fewest = Math.max(byWork, fewestMachines(this.#roles, spares));
     for (let machines = fewest; machines < nodes; machines++) {
       const forest = this.#packedOn(machines);
-      if (forest.machines === nodes) break;
+      if (forest.machines === nodes || forest.machines > hostsMax) break;
       if (forest.period <= period) return forest;
     }
     return null;

@@ -13,11 +13,23 @@ import { cheapestForest, type PlanForest } from './cheapest-plan.ts';
 import { gatewayTimeOf } from './cost-model.ts';
 import type { PlanTable } from './plan-table.ts';
 import { breakpointsOf, cheapestCounts, withCounts } from './service-counts.ts';
-import { cheapestShared, sharedPeriods } from './shared-hosts.ts';
+import { cheapestShared, fewestSharedHosts, sharedPeriods } from './shared-hosts.ts';
 
 /** Returns the cheapest plan of any table that meets `period`. */
 export function cheapestPlan(tables: readonly PlanTable[], period: number): PlanForest | null {
-  return cheapestOfEach(tables, period)[0] ?? null;
+  // Packing is slow, so a table is packed only if its bound could match the best plan so far.
+  const boundOf = (table: PlanTable): number =>
+    Math.min(
+      cheapestApartOf(table)(period)?.machines ?? Infinity,
+      fewestSharedHosts(table, period),
+    );
+  let fewest = Infinity;
+  for (const table of sortedBy(tables, boundOf)) {
+    if (boundOf(table) >= fewest) break;
+    fewest = Math.min(fewest, cheapestOfEach([table], period)[0]?.machines ?? Infinity);
+  }
+  const candidates = tables.filter((table) => boundOf(table) <= fewest);
+  return cheapestOfEach(candidates, period)[0] ?? null;
 }
 
 /**

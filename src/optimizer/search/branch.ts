@@ -183,17 +183,13 @@ async function profileCuts(
   if (intermediate.kind === 'err') return intermediate;
 
   // Observers would keep every input off the fast path, so changed programs inherit the ticks.
-  const { saturated: ticks = {}, reordered = {}, largeRelations = [] } = expansion.profile;
-  const { followerShares = {}, deferredWrites = {} } = expansion.profile;
+  const { saturation, followerShares = {} } = expansion.profile;
   const inheriting = (each: Measured): Measured => ({
     program: each.program,
     profile: {
       ...withBusiestMembers(each.program, each.profile, request.model),
-      saturated: ticks,
-      reordered,
-      largeRelations,
+      ...(saturation && { saturation }),
       followerShares,
-      deferredWrites,
     },
     counts: expansion.counts ?? [],
   });

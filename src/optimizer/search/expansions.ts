@@ -83,7 +83,7 @@ export async function expandDesigns(
   report(request, 'measure', `${program.name} as written`);
   const found = await measureWorkload(program, { ...request, saturates: batchesInputs(model) });
   if (found.kind === 'err') return found;
-  const measured = underModel(program, found.value, request);
+  const measured = pricedProfile(program, found.value, request);
   const costs = checkedPrediction(measured, model);
   if (costs.kind === 'err') return costs;
   const rules = ((isReplicated(written) || canMove(checked)) && request.serviceRules) || [];
@@ -203,7 +203,7 @@ class Expander {
         ? 'the search stopped first'
         : 'its workload cannot be profiled';
     }
-    const measured = underModel(program, found.value, request);
+    const measured = pricedProfile(program, found.value, request);
     const counts = [
       ...families.map((family) => {
         const commands = commandsByBucket(program, family.groups, request.functions);
@@ -232,8 +232,8 @@ function canMove({ written, library }: Checked): boolean {
   return library.templates.has('handover') && bucketsOf(written, {}).kind === 'ok';
 }
 
-function hasTicks({ saturated = {} }: MeasuredLoad): boolean {
-  return Object.keys(saturated).length > 0;
+function hasTicks({ saturation }: MeasuredLoad): boolean {
+  return Object.keys(saturation?.ticks ?? {}).length > 0;
 }
 
 function stepsOf({ rules }: ServiceTerm): readonly ServiceRule[] {
@@ -247,8 +247,8 @@ export function labelsOf({ terms }: Pick<Expansion, 'terms'>): readonly string[]
   );
 }
 
-/** Adds to a profile what only the cost model can decide. */
-function underModel(program: Program, found: MeasuredLoad, { model }: OptimizeRequest) {
+/** Picks each role's busiest member and amortizes the checkpoints. Both depend on the unit costs. */
+function pricedProfile(program: Program, found: MeasuredLoad, { model }: OptimizeRequest) {
   const profile = withBusiestMembers(program, found, model);
   return { program, profile: withAmortizedCheckpoints(program, profile, model) };
 }

@@ -1,6 +1,7 @@
 /** Load profiles of the shipped protocols and of small programs. */
 
 import { expect, test } from 'vitest';
+import { sum } from '../../../src/base/collections.ts';
 import {
   defaultLoadOptions,
   type LoadOptions,
@@ -54,6 +55,19 @@ test('the profile is deterministic and independent of the warm-up length', () =>
   expect(profileOf(text).roles).toEqual(roles);
   expect(profileOf(text, { warmup: 40, commands: 30 }).roles).toEqual(roles);
 });
+
+test.each([0, 1, 2])(
+  'a profile has the declared mix, and its reads find values (seed %i)',
+  (seed) => {
+    const text = shipped('kvs').replace('bytes(16)', 'bytes(1000)');
+    const { received = {}, sent = {} } =
+      roleIn(profileOf(text, { seed, commands: 60 }), 'server') ?? {};
+    const { put } = received;
+    expect(Math.abs((put?.messages ?? 0) - 0.5)).toBeLessThan(0.02);
+    // Half of the commands are gets, and over 60 % of them return a value.
+    expect(sum(Object.values(sent).map(({ bytes }) => bytes))).toBeGreaterThan(300);
+  },
+);
 
 test('flushes are counted, and those that a command waits for are on its critical path', () => {
   const profile = profileOf(shipped('2pc'));
@@ -154,7 +168,7 @@ test('a run that spends its work budget still counts ticks, with fewer clients',
       limits,
     });
     if (found.kind === 'err') throw new Error('voting.ir faults');
-    const { leader } = found.value.saturated ?? {};
+    const { leader } = found.value.saturation?.ticks ?? {};
     return { leftOut: found.value.commandsLeftOut, ticks: leader };
   };
   const [whole, partial] = [profileWith(1_000_000), profileWith(500)];

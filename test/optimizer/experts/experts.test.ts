@@ -45,7 +45,7 @@ test('the published speedup of Paxos exceeds the bound that unchanged replicas p
   const figures = paxos.map((each) => publishedRatio(each)?.toFixed(2));
   expect(figures).toEqual(['2.60', '2.60', '3.55']);
   const { proposer = 0, store = 1 } = times('protocols/paxos.ir', {});
-  expect(proposer / store).toBeCloseTo(2.02, 2);
+  expect(proposer / store).toBeCloseTo(2.05, 2);
 });
 
 test('with three proxies of each kind on 20 machines, the acceptors are the bottleneck of paxos.ir', () => {
@@ -57,7 +57,7 @@ test('with three proxies of each kind on 20 machines, the acceptors are the bott
   expect(Object.entries(roles).sort(([, a], [, b]) => b - a)[0]?.[0]).toBe('acceptor');
   const { proposer = 0 } = times('protocols/paxos.ir', {});
   const { acceptor = 1 } = roles;
-  expect(proposer / acceptor).toBeCloseTo(1.42, 2);
+  expect(proposer / acceptor).toBeCloseTo(1.43, 2);
 });
 
 function caseOf(label: string): (typeof expertsCases)[number] {

@@ -16,8 +16,11 @@ import { runToCompletion, type TimeSliced } from '../../../base/time-slice.ts';
 import { namesReadBy } from '../../../language/ir/clause.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import type { BrokenDependencyText } from '../../../language/plan/document.ts';
-import type { CriticalPath, LoadProfile } from '../../../language/plan/load-profile.ts';
-import { peakRequests } from '../../../language/plan/load-profile.ts';
+import {
+  type CriticalPath,
+  type LoadProfile,
+  peakRequests,
+} from '../../../language/plan/load-profile.ts';
 import type { RuntimeFault } from '../../exec/fault.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { ArmedTimer } from '../../exec/machine.ts';
@@ -128,33 +131,42 @@ export function* measureLoadTimeSliced(
   yield* run.commands(options.warmup);
   const pathsOfWarmup = run.paths;
   if (hasBursts) yield* run.bursts(clients);
+  else yield* run.fill(fillingCommands(program));
   run.startCounting();
-  const counted = hasBursts ? run.bursts(options.commands) : run.commands(options.commands);
-  const { issued, answered } = yield* counted;
+  const isDivided = hasBursts || program.roles.some(({ groups }) => groups !== undefined);
+  const wanted = Math.max(options.commands, isDivided ? clientsPerBurst : 0);
+  const { issued, answered } = yield* hasBursts ? run.bursts(wanted) : run.commands(wanted);
   if (run.fault !== null) return err(run.fault);
   const isInterrupted = yield;
   const isUsable = saturates && answered === issued && !isInterrupted;
   const path = mostFrequent(hasBursts ? pathsOfWarmup : run.paths);
-  const tickCounts = isUsable
-    ? yield* saturatedCounts(deployment, run, cohortOn(path), options)
-    : {};
+  const saturation = isUsable && (yield* saturatedCounts(deployment, run, cohortOn(path), options));
   return ok({
     commands: issued,
     answered,
     ...run.counter.members(issued),
     keys: run.counter.keys(),
-    ...tickCounts,
+    ...(saturation && { saturation }),
     path,
     brokenDependencies: run.brokenDependencies.map(describeBrokenDependency),
-    commandsLeftOut: options.commands - issued,
+    commandsLeftOut: wanted - issued,
     isNominal: false,
   });
 }
 
-/** Enough for the cost of a batch to be a small part of that of its commands. */
+/** Enough for a batch to cost little beside its commands, and for two groups to get about equal shares. */
 const clientsPerBurst = 300;
-/** The work of a saturated run, in multiples of `workMax`. It limits the clients of a costly program. */
-const saturatedWorkFactor = 4;
+/** The work of a saturated run, or of filling the keys, in multiples of `workMax`. */
+const extraWorkFactor = 4;
+
+/**
+ * Returns the further commands after which most keys have a value, as in a running service. A read of an
+ * empty key is cheaper. They are at most one burst, so that all designs are counted in the same state.
+ */
+function fillingCommands({ workload }: Program): number {
+  const { keys = 0, commands = [] } = workload ?? {};
+  return commands.length > 1 ? Math.min(3 * keys, clientsPerBurst) : 0;
+}
 
 function* saturatedCounts(
   { program, clients: few }: Deployment,
@@ -167,7 +179,7 @@ function* saturatedCounts(
   const isFixed = program.roles.some(
     ({ name, external, size }) => external && (size !== null || read.has(name)),
   );
-  const affordable = Math.ceil((saturatedWorkFactor * workMax) / run.workPerCommand);
+  const affordable = Math.ceil((extraWorkFactor * workMax) / run.workPerCommand);
   const many = run.isOverBudget ? Math.min(cohort, affordable) : cohort;
   const limits = { ...defaultExecLimits, onFault: 'skip' } as const;
   const clients = isFixed ? few : many;
@@ -216,7 +228,10 @@ class LoadRun {
   readonly #retryUs: number | null;
   #inFlight: InFlightMessage[] = [];
   #issued = 0;
+  #stratum = 0;
+  #dueUs = 0;
   #work = 0;
+  #workMax: number;
   #member = 0;
 
   constructor(deployment: Deployment, options: LoadOptions) {
@@ -224,6 +239,7 @@ class LoadRun {
     const commands = Number.POSITIVE_INFINITY;
     const retryMs = retryMsOf(program);
     this.#options = options;
+    this.#workMax = options.limits.workMax;
     this.#dependencies = new DependencyMonitor(program, (broken) =>
       this.brokenDependencies.push(broken),
     );
@@ -236,7 +252,7 @@ class LoadRun {
   }
 
   get isOverBudget(): boolean {
-    return this.#work > this.#options.limits.workMax;
+    return this.#work > this.#workMax;
   }
 
   get workPerCommand(): number {
@@ -269,10 +285,10 @@ class LoadRun {
    * that are counted later do not depend on the number of members.
    */
   *chooseMember(): TimeSliced<void> {
-    const { prngState } = this.#clients;
+    const rewind = this.#markDraws();
     let best = { member: 0, hops: Number.POSITIVE_INFINITY };
     for (let member = 0; member < this.#clients.membersMax; member++) {
-      this.#clients.restorePrng(prngState);
+      rewind();
       this.#clients.targetAll(member);
       this.paths = [];
       const { issued } = yield* this.commands(trialCommands);
@@ -282,6 +298,30 @@ class LoadRun {
     }
     this.#member = best.member;
     this.#clients.targetAll(best.member);
+  }
+
+  /**
+   * Runs commands that leave only their state. They have a budget of their own, and change no later draw.
+   * No time passes, or a checkpoint of that state could fall among the few counted commands.
+   */
+  *fill(count: number): TimeSliced<void> {
+    if (this.isOverBudget) return;
+    const rewind = this.#markDraws();
+    const left = this.#workMax - this.#work;
+    this.#workMax = this.#work + extraWorkFactor * this.#options.limits.workMax;
+    yield* this.commands(count, Infinity);
+    this.#workMax = this.#work + left;
+    rewind();
+  }
+
+  /** Returns a function after which the clients draw the same commands as they would now. */
+  #markDraws(): () => void {
+    const { prngState } = this.#clients;
+    const stratum = this.#stratum;
+    return () => {
+      this.#clients.restorePrng(prngState);
+      this.#stratum = stratum;
+    };
   }
 
   *boot(): TimeSliced<void> {
@@ -301,21 +341,25 @@ class LoadRun {
   /**
    * Runs `count` commands in sequence, or fewer if the work budget is spent or the run is
    * interrupted. An unanswered command ends the phase, and the remaining ones count as unanswered.
+   * `rate` is in commands per second of simulated time.
    */
-  *commands(count: number): TimeSliced<{ readonly issued: number; readonly answered: number }> {
-    const stepUs = Math.floor(1_000_000 / this.#options.nominalRate);
+  *commands(
+    count: number,
+    rate: number = this.#options.nominalRate,
+  ): TimeSliced<{ readonly issued: number; readonly answered: number }> {
+    const stepUs = Math.floor(1_000_000 / rate);
     const before = this.#clients.answered;
     const answeredSoFar = (): number => this.#clients.answered - before;
     for (let done = 0; done < count && this.fault === null; done++) {
       const isInterrupted = yield;
       const shouldStop = isInterrupted || this.isOverBudget;
       if (done > 0 && shouldStop) return { issued: done, answered: answeredSoFar() };
-      const due = (this.#issued + 1) * stepUs;
-      yield* this.#fireUntil(due);
+      this.#dueUs += stepUs;
+      yield* this.#fireUntil(this.#dueUs);
       const client = this.#issued % this.#clientCount;
       const id = this.#issued++;
       const answeredBefore = this.#clients.answered;
-      const message = this.#clients.issue(client, this.#events.now);
+      const message = this.#clients.issue(client, this.#events.now, this.#stratum++);
       // The workload has no command to issue, so all commands count as unanswered.
       if (message === null) return { issued: count, answered: 0 };
       yield* this.#post(message);
@@ -333,7 +377,7 @@ class LoadRun {
       const isInterrupted = yield;
       if (isInterrupted && issued > 0) break;
       for (let client = 0; client < this.#clientCount && issued < count; client++, issued++) {
-        const message = this.#clients.issue(client, this.#events.now);
+        const message = this.#clients.issue(client, this.#events.now, this.#stratum++);
         if (message !== null) this.#send(message);
         this.#issued += 1;
       }

@@ -13,8 +13,8 @@ import type { Prng } from '../../../base/prng.ts';
 import type { TimeSliced } from '../../../base/time-slice.ts';
 import {
   type DeferredWrites,
-  type LoadProfile,
   mapTickCounts,
+  type Saturation,
   type TickCounts,
 } from '../../../language/plan/load-profile.ts';
 import { CompiledEvaluator } from '../../exec/evaluator.ts';
@@ -45,10 +45,10 @@ const idle = { ms: 1000, waitsMax: 5000 };
  * up, and the messages of the third overtake each other. The counts are empty if the run faults or
  * answers none.
  */
-export function* countTicks(deployment: Deployment, started: Started): TimeSliced<SaturatedCounts> {
+export function* countTicks(deployment: Deployment, started: Started): TimeSliced<Saturation> {
   const run = new SaturatedRun(deployment, started);
   yield* run.serveAllClients();
-  const saturated = yield* countRound(run);
+  const ticks = yield* countRound(run);
   const largeRelations = run.nodes.flatMap(({ evaluator, process }) =>
     evaluator.relationsWith(largeFactsMin).map((name) => `${process.role}.${name}`),
   );
@@ -56,12 +56,8 @@ export function* countTicks(deployment: Deployment, started: Started): TimeSlice
   const reordered = yield* countRound(run);
   run.reorders = false;
   const deferredWrites = yield* countDeferredWrites(run, deployment.clients);
-  return { saturated, reordered, largeRelations, deferredWrites };
+  return { ticks, reordered, largeRelations, deferredWrites };
 }
-
-export type SaturatedCounts = Required<
-  Pick<LoadProfile, 'saturated' | 'reordered' | 'largeRelations' | 'deferredWrites'>
->;
 
 /** A table that reaches this size in two rounds has a fact for each client, or for each of many keys. */
 const largeFactsMin = 256;
@@ -100,7 +96,8 @@ function* countDeferredWrites(
   run: SaturatedRun,
   clients: number,
 ): TimeSliced<Readonly<Record<string, DeferredWrites>>> {
-  if (run.answered === 0) return {};
+  const hasDisk = run.nodes.some(({ process }) => process.code.durable.length > 0);
+  if (run.answered === 0 || !hasDisk) return {};
   for (const node of run.nodes) node.round = newRound();
   yield* run.idle();
   const all = run.nodes.flatMap(({ process: { role, code }, round }) =>
@@ -181,7 +178,7 @@ class SaturatedRun {
       if (!this.#pending.has(client)) this.#issue(client);
     }
     const open = this.#pending.size;
-    const hasSucceeded = yield* this.#runWhile(() => this.#pending.size > 0, waitsMax);
+    const hasSucceeded = yield* this.#settle(() => this.#pending.size > 0, waitsMax);
     const answers = hasSucceeded ? open - this.#pending.size : 0;
     this.answered += answers;
     return answers;
@@ -190,17 +187,17 @@ class SaturatedRun {
   /** Lets `idle.ms` pass without commands. */
   *idle(): TimeSliced<void> {
     const endUs = this.#timers.now + 1000 * idle.ms;
-    yield* this.#runWhile(() => this.#timers.now < endUs, idle.waitsMax);
+    yield* this.#settle(() => this.#timers.now < endUs, idle.waitsMax);
   }
 
-  /** Delivers all messages, and fires timers while `waits` holds. Returns false after a fault or an interruption. */
-  *#runWhile(waits: () => boolean, roundsMax: number): TimeSliced<boolean> {
+  /** Delivers all messages, and fires timers while `firesTimers` holds. Returns false after a fault or an interruption. */
+  *#settle(firesTimers: () => boolean, roundsMax: number): TimeSliced<boolean> {
     for (let rounds = 0; rounds < roundsMax && !this.#hasFaulted; rounds++) {
       const busy = this.nodes.filter(({ inbox }) => inbox.length > 0);
       for (const node of busy) this.#evaluate(node);
       const isInterrupted = yield;
       if (isInterrupted) return false;
-      if (busy.length === 0 && !(waits() && this.#fireTimer())) break;
+      if (busy.length === 0 && !(firesTimers() && this.#fireTimer())) break;
     }
     return !this.#hasFaulted;
   }
@@ -208,7 +205,8 @@ class SaturatedRun {
   #issue(client: number): void {
     const { program, members } = this.#deployment;
     const { member, firstId, prng } = this.#started;
-    const command = drawCommand(program, { client, id: firstId + this.#issued++, prng, members });
+    const id = firstId + this.#issued++;
+    const command = drawCommand(program, { client, id, prng, members, stratum: id });
     if (command === null) return;
     this.#pending.set(client, command);
     const destination = command.member ?? member % command.members;

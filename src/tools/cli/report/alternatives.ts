@@ -2,23 +2,36 @@
 
 import { counted } from '../../../base/counted.ts';
 import { milliseconds, percent, rate } from '../../../base/figures.ts';
-import type { Alternative, PlanDocument } from '../../../language/plan/document.ts';
+import type { Alternative, FrontierPoint, PlanDocument } from '../../../language/plan/document.ts';
 import { maximizesThroughput } from '../../../language/plan/wording.ts';
 import { fitTable, indented, wrap } from '../terminal/layout.ts';
 
 /** Says in one sentence whether the plan is optimal, and what comes next. */
-export function searchSummary({ search, alternatives = [], cost, plan }: PlanDocument): string {
+export function searchSummary(document: PlanDocument): string {
+  const { search, alternatives = [], cost } = document;
+  if (cost.alternative !== undefined) return `restricted to ${cost.alternative}`;
   const { optimal, placementGap: gap } = search;
   const doubt =
     gap === undefined ? '' : ` (another placement gains at most ${Math.ceil(100 * gap)} %)`;
-  const rank = optimal ? 'optimal in the searched space' : `the best found${doubt}`;
-  if (cost.alternative !== undefined) return `restricted to ${cost.alternative}`;
+  const faster = passedOver(document);
+  const space = faster ? "within the model's error" : 'in the searched space';
+  const rank = optimal ? `optimal ${space}` : `the best found${doubt}`;
+  if (faster) return `${rank}; passed over: ${rate(faster.throughput)} on ${faster.machines}`;
   const next = alternatives.find(({ deployment }) => deployment !== undefined);
-  if (next === undefined) return rank;
-  const figures = `${rate(next.throughput)} on ${next.machines}`;
-  return next.throughput > plan.predicted.throughput && maximizesThroughput(cost)
-    ? `${rank}; passed over: ${next.name}, ${figures}`
-    : `${rank}; next is ${next.name}, ${figures}`;
+  return next
+    ? `${rank}; next is ${next.name}, ${rate(next.throughput)} on ${next.machines}`
+    : rank;
+}
+
+/** Returns the fastest plan that meets the limits, if its gain was too small for it to be chosen. */
+function passedOver({ frontier, cost, plan }: PlanDocument): FrontierPoint | undefined {
+  if (!maximizesThroughput(cost)) return undefined;
+  return frontier.findLast(
+    ({ machines, throughput, latencyMs }) =>
+      machines <= (cost.machinesMax ?? Infinity) &&
+      (latencyMs ?? 0) <= (cost.latencyMs ?? Infinity) &&
+      throughput > plan.predicted.throughput,
+  );
 }
 
 /** Formats a row for each of the first `count` alternatives. */
@@ -49,7 +62,7 @@ export function alternativeLines(
 }
 
 const boundNote =
-  '"At most" splits all work but the execution at the replicas for free, and ignores the passes.';
+  'Cuts and partitions split a role, as proxy leaders do. "At most" splits all work for free, except the execution at the replicas. It assumes no passes, and a host for each node.';
 
 function whyLost(alternative: Alternative, { plan, cost }: PlanDocument): string {
   const { deployment, throughput, machines } = alternative;
