@@ -4,10 +4,17 @@ import { execFileSync } from 'node:child_process';
 
 const cwd = new URL('..', import.meta.url);
 
-const measured = ['src', 'rules', 'protocols', 'cost-models', 'package-lock.json'];
+const measured = [
+  'src',
+  'rules',
+  'protocols',
+  'cost-models',
+  'package-lock.json',
+  'bench/results/matrix.ts',
+];
 
 /**
- * Returns the short hash of the last commit that changed the compiler or the programs, so a series can go
+ * Returns the short hash of the last commit that changed the compiler, the programs or the cells, so a series can go
  * on after its first runs are committed. It says so if they differ from that commit.
  */
 export function currentCommit(): string {

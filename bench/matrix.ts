@@ -5,7 +5,7 @@
  *     npx tsx bench/matrix.ts                    all cells, in about two hours
  *     npx tsx bench/matrix.ts paxos-256 voting   these cells
  *
- * Each run is saved at once. A second call measures only the runs that the present commit lacks.
+ * Each run is saved at once. A second call measures only the runs that the present code lacks (see commit.ts).
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';

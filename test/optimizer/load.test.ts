@@ -102,6 +102,7 @@ test('large values get the fastest plan, and no replica stalls another group', s
     (nodes) => new Set(nodes.map((node) => /\.\d+/.exec(node)?.[0])).size,
   );
   expect(new Set(groupsByHost)).toEqual(new Set([1]));
+  for (const nodes of withReplicas) expect(nodes.join().match(/store/g)).toHaveLength(1);
   // The binary search over the periods relies on this.
   const { periods, at } = sweep(
     result.value.branches.flatMap(({ tables }) => tables),

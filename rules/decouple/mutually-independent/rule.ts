@@ -210,6 +210,7 @@ export const decoupleMutuallyIndependent: RefinementRule = refinement({
   choose: groupCuts,
   where: [redirectable, mutualIndependence, ownsState, keepsOrder, ownMessagesStay, oneSender],
   keepsBatches: true,
+  standsFor: 'decouple',
   witness: () => ({ kind: 'split' }),
   // Conditions without a rejected example: the matcher proposes groups with disjoint names and
   // leaves the group that clients address in place, so `redirectable`, `owns-its-state` and

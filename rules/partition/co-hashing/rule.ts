@@ -34,6 +34,7 @@ export const partitionCoHashing: RefinementRule = refinement({
     'if all facts of every proof tree are on one partition, each partition derives what the original derives from its share, and the partitions interleave freely (technical report, B.1)',
   ...byColumns,
   keepsBatches: true,
+  standsFor: 'partition',
   // test/rules/wrong-plans.test.ts has a program that violates `own-messages-stay`.
   examples: {
     fires: [{ program: program({}), role: 'server' }],

@@ -4,7 +4,7 @@ import { type Design, designOf, noLog, routeOf } from '../ir/design.ts';
 import type { Expression } from '../ir/expression.ts';
 import { printClause } from '../ir/print/clause.ts';
 import { printExpression } from '../ir/print/expression.ts';
-import type { Channel, Program } from '../ir/program.ts';
+import type { Channel, Program, Role } from '../ir/program.ts';
 import { channelNamed, inboundChannels, roleNamed } from '../ir/schema.ts';
 import { groupKeyOf, groupsOf, membersOf, partitionsOf } from '../ir/size.ts';
 import { typeOf } from '../ir/typing.ts';
@@ -16,6 +16,7 @@ import type {
   PlanRole,
   ReplicaGroups,
 } from './document.ts';
+import type { RoleSize } from './machines.ts';
 
 /** The fields of a `PlanRole` that follow from the program alone. */
 export type RoleDescription = Omit<
@@ -28,15 +29,22 @@ export function describeRoles(program: Program): readonly RoleDescription[] {
   return program.roles
     .filter((role) => !role.external)
     .map((role) => ({
-      name: role.name,
-      origin: role.of ?? role.name,
-      instances: partitionsOf(program, role.name),
-      of: membersOf(program, role.name),
-      ...(groupsOf(program, role.name) > 1 && { groups: groupsOf(program, role.name) }),
-      ...(role.size !== null && membersOf(program, role.name) === 1 && { numbered: true }),
+      ...roleSize(program, role),
       partitionKey: partitionKey(program, role.name),
       clauses: role.clauses.map((clause) => printClause(clause)),
     }));
+}
+
+/** Returns the numbers of a role's groups, members and partitions. */
+export function roleSize(program: Program, role: Role): RoleSize {
+  return {
+    name: role.name,
+    origin: role.of ?? role.name,
+    instances: partitionsOf(program, role.name),
+    of: membersOf(program, role.name),
+    ...(groupsOf(program, role.name) > 1 && { groups: groupsOf(program, role.name) }),
+    ...(role.size !== null && membersOf(program, role.name) === 1 && { numbered: true }),
+  };
 }
 
 /** Describes the roles of an expanded program that have a log or several groups. */

@@ -200,9 +200,12 @@ export function shareHosts(
   }));
   const turns = peersOf(roles, spares).flatMap((peers) => {
     const taken: typeof machines = [];
-    // The standbys of a leader wait for their own turn, and fill what the busy nodes leave.
-    const byCost = groupBy(peers, loadOf);
-    return Array.from(byCost, ([cost, members]) => ({ cost, members, taken }));
+    // The parts of a member would have to stay in one zone.
+    const machinesMax = zones === 1 ? Math.floor(count / peers.length) : 1;
+    return inParts(peers, cores, machinesMax).flatMap((part) =>
+      // The standbys of a leader wait for their own turn, and fill what the busy nodes leave.
+      Array.from(groupBy(part, loadOf), ([cost, members]) => ({ cost, members, taken })),
+    );
   });
   for (const { members, taken } of sortedBy(turns, (each) => -each.cost)) {
     const free = machines.filter((machine) => !taken.includes(machine));
@@ -238,6 +241,14 @@ export function shareHosts(
     0,
   );
   return { placement: withNames(used, roles), cost: loadOf(busiest), bottleneck: role, hostCosts };
+}
+
+/** Divides the nodes of every member alike, so that each has a core if the member's machines suffice. */
+function inParts(peers: Peers, cores: number, machinesMax: number): readonly Peers[] {
+  const parts = Math.min(machinesMax, Math.ceil(at(peers, 0).length / cores));
+  return upTo(parts).map((part) =>
+    peers.map((nodes) => nodes.filter((_, index) => index % parts === part)),
+  );
 }
 
 /** Puts the first machine of each zone before any second one, and so on. Otherwise keeps the order. */

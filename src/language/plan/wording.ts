@@ -51,7 +51,7 @@ export function proofText({ trace }: PlanDocument): string {
 export function blockedHeading({ cost }: PlanDocument, blocked: BlockedRewrite): string {
   const { rule, role, basis, gainIfUnblocked, machines, option, togetherWith = [] } = blocked;
   let action = 'Splitting';
-  if (rule.startsWith('partition/')) action = 'Partitioning';
+  if (rule.startsWith('partition')) action = 'Partitioning';
   if (rule.startsWith('replicate/')) action = 'Replicating';
   const what = `${action} ${role}`;
   const gain = `${gainIfUnblocked.toFixed(2)}x`;

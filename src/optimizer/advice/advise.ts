@@ -4,7 +4,7 @@ import { at } from '../../base/assert.ts';
 import { locationOf } from '../../base/linked-source.ts';
 import { memoized } from '../../base/memoized.ts';
 import { sortedBy } from '../../base/order.ts';
-import { positionAt, type Source } from '../../base/source.ts';
+import { positionAt } from '../../base/source.ts';
 import { yieldToEventLoop } from '../../base/time-slice.ts';
 import type {
   BlockedRewrite,
@@ -22,6 +22,7 @@ import { leavesOfTree } from '../extract/cheapest-plan.ts';
 import type { Extracted } from '../extract/extract.ts';
 import { placeForest } from '../extract/place.ts';
 import type { Leaf } from '../extract/plan-table.ts';
+import { type Rule, replicates } from '../rewrite/rule.ts';
 import type { Cause } from './cause.ts';
 import { type Diagnosis, diagnose } from './diagnose.ts';
 import { alternativesOf, type Headroom, headroomOf, isPartitionable } from './headroom.ts';
@@ -36,8 +37,7 @@ export interface AdviceInput extends TrialContext {
   readonly routeClients: boolean;
   /** Predicts the best plan if clients routed their own messages, or null if that gains little. */
   readonly ifClientsRouted: () => Promise<FrontierPoint | null>;
-  /** The name of the request's rule that replicates lattice state, if it has one. */
-  readonly replicatingRule: string | undefined;
+  readonly rules: readonly Rule[];
   /** The roles that more batchers or groups would relieve. Nothing blocks that. */
   readonly scalable: ReadonlySet<string>;
   readonly solver: Solver;
@@ -65,8 +65,9 @@ export async function advise(input: AdviceInput): Promise<Advice> {
   }
   // The clauses of a class are generated, so its author could not act on a blocked rewrite.
   if (input.checked.types.methods.size > 0) return { blocked: [], diagnoses };
-  const { notes, unblocked } = input.replicatingRule
-    ? await adviseReplication(input, input.replicatingRule)
+  const replicating = input.rules.find(replicates);
+  const { notes, unblocked } = replicating
+    ? await adviseReplication(input, replicating.name)
     : { notes: [], unblocked: null };
   // A bound is only a fallback for a role without a remedy.
   const blocked = [
@@ -87,11 +88,12 @@ export async function advise(input: AdviceInput): Promise<Advice> {
 }
 
 function roleDiagnosis(
-  { checked, extracted: { table } }: AdviceInput,
+  input: AdviceInput,
   role: string,
   leaf: Leaf,
   diagnosisOf: Diagnoser,
 ): RoleDiagnosis {
+  const { table } = input.extracted;
   const { partition = [], clients = [], split = [] } = diagnosisOf(leaf) ?? {};
   const causes = isPartitionable(table, leaf) ? split : [...partition, ...clients, ...split];
   const legal = new Set<string>();
@@ -104,23 +106,27 @@ function roleDiagnosis(
   return {
     role,
     legal: [...legal],
-    obstacles: causes.map((cause) => obstacleOf(checked.source, cause)),
+    obstacles: causes.map((cause) => obstacleOf(input, cause)),
   };
 }
 
-function obstacleOf(source: Source, { rule, span, reason }: Cause): Obstacle {
-  const place = locationOf(source, span);
+function obstacleOf({ checked, rules }: AdviceInput, cause: Cause): Obstacle {
+  const { span, reason } = cause;
+  const basic = rules.find((each) => each.kind === 'refinement' && each.standsFor === cause.rule);
+  const rule = basic?.name ?? cause.rule;
+  const place = locationOf(checked.source, span);
   const { line } = positionAt(place.index, place.span.start);
   return { rule, line, span: { start: span.start, end: span.end }, reason };
 }
 
 /** Returns the fields that every blocked rewrite has. */
 async function entryOf(
-  { checked, document, solver }: AdviceInput,
+  input: AdviceInput,
   { role, cause }: Suspect,
   basis: BlockedRewrite['basis'],
   { throughput, machines }: Pick<FrontierPoint, 'throughput' | 'machines'>,
 ): Promise<BlockedRewrite> {
+  const { checked, document, solver } = input;
   // The solver would print a command as a tuple of arbitrary values, which explains nothing.
   const carriers = checked.program.display?.carriers ?? [];
   const hasCommands = carriers.some(({ name }) => cause.example?.relations.includes(name));
@@ -128,7 +134,7 @@ async function entryOf(
   const verdict = example && (await solver.check(example.query()));
   const facts = verdict?.kind === 'refuted' ? printCounterexample(verdict.values) : [];
   return {
-    ...obstacleOf(checked.source, cause),
+    ...obstacleOf(input, cause),
     role,
     counterexample: [...new Set(facts)].filter((fact) =>
       example?.relations.some((name) => fact.startsWith(`${name}(`)),
@@ -190,9 +196,10 @@ async function suggestionOf(input: AdviceInput, trial: Trial): Promise<BlockedRe
   const instructions = edits.map(({ instruction }) => instruction).join(', and ');
   const capitalized = instructions.replace(/^./, (first) => first.toUpperCase());
   const effects = edits.map(({ effect }) => effect).join(', and ');
+  const entry = await entryOf(input, trial, 'prediction', outcome);
   return {
-    ...(await entryOf(input, trial, 'prediction', outcome)),
-    rule: plan.trace.findLast(({ rule }) => isNew(rule))?.rule ?? trial.cause.rule,
+    ...entry,
+    rule: plan.trace.findLast(({ rule }) => isNew(rule))?.rule ?? entry.rule,
     suggestion: `${capitalized}. This changes the meaning of the program: ${effects}.`,
     edits: edits.flatMap(({ replacements }) => replacements),
   };

@@ -12,10 +12,6 @@ import type { Obligation } from '../../proof/smt/obligation.ts';
 import { rateOf } from '../extract/measured-facts.ts';
 import type { Edit } from './edits.ts';
 
-/** The rules whose conditions the advice explains in terms of the source. */
-export const PARTITION_RULE = 'partition/co-hashing';
-export const SPLIT_RULE = 'decouple/mutually-independent';
-
 /** The clauses of one process of a plan, as the user wrote them. */
 export interface Subject {
   readonly checked: Checked;
@@ -26,6 +22,7 @@ export interface Subject {
 
 /** A part of the source text that prevents a rewrite. */
 export interface Cause {
+  /** The rule that has refused. For a cause that the advice has found, the kind of proposal that it prevents. */
   readonly rule: string;
   readonly span: Span;
   /** One sentence without a full stop. It uses only names of the source text. */

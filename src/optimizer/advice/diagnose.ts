@@ -17,14 +17,7 @@ import { isExternal, onceChannels, roleNamed } from '../../language/ir/schema.ts
 import type { LoadProfile } from '../../language/plan/load-profile.ts';
 import type { Checked, Designed } from '../../language/syntax/load.ts';
 import type { Leaf } from '../extract/plan-table.ts';
-import {
-  busyNames,
-  type Cause,
-  PARTITION_RULE,
-  type Subject,
-  spanIn,
-  usesSourceNames,
-} from './cause.ts';
+import { busyNames, type Cause, type Subject, spanIn, usesSourceNames } from './cause.ts';
 import { delayEdit, flagEdit, flagWord } from './edits.ts';
 import { keyConflicts } from './key-conflicts.ts';
 import { splitCauses } from './shared-names.ts';
@@ -77,7 +70,7 @@ function causesAsWritten({ checked, profile }: DiagnosisInput, name: string): re
   if (!role || !added) return [];
   const component = { program, role, clauses: role.clauses };
   const subject = { checked: { ...checked, program, spans }, profile, component };
-  return [...keyConflicts(subject, 'all'), { rule: PARTITION_RULE, ...added }];
+  return [...keyConflicts(subject, 'all'), { rule: 'partition', ...added }];
 }
 
 function addedObstacle(checked: Checked | Designed, role: Role): Omit<Cause, 'rule'> | null {
@@ -122,14 +115,14 @@ function lastResort({ checked, component: { role } }: Subject, { view }: Leaf): 
   const reason = view.component.clauses.every(({ id }) => written.has(id))
     ? `the clauses of \`${role.name}\` have a key, but no enabled rule used it within the search limits`
     : `this part of \`${role.name}\` exchanges messages with another part, in a protocol that an earlier rewrite added and no rule partitions`;
-  return { rule: PARTITION_RULE, span: roleSpan(checked, role), reason };
+  return { rule: 'partition', span: roleSpan(checked, role), reason };
 }
 
 function partitionCauses(input: DiagnosisInput, subject: Subject, leaf: Leaf): readonly Cause[] {
   const { role } = subject.component;
   if (role.parts !== null) {
     const reason = `\`${role.name}\` declares its own partitions, and rewrites leave their number alone`;
-    return [{ rule: PARTITION_RULE, span: roleSpan(input.checked, role), reason }];
+    return [{ rule: 'partition', span: roleSpan(input.checked, role), reason }];
   }
   const conflicts = keyConflicts(subject, 'busy');
   const flags = flagCauses(input, subject, leaf);
@@ -157,7 +150,7 @@ function timerCauses(subject: Subject): readonly Cause[] {
     if (clause === undefined) return [];
     const firing = atomsOf(clause).find(({ relation }) => relation === name) ?? clause;
     return {
-      rule: PARTITION_RULE,
+      rule: 'partition',
       span: spanIn(subject, clause, firing),
       reason: `the timer \`${name}\` acts on all keys at once, but partitions have no common clock`,
       edit: delayEdit(component.role.name, name, kept),
@@ -171,7 +164,7 @@ function initialCauses({ checked, component }: Subject): readonly Cause[] {
   if (fact === undefined) return [];
   const span = checked.spans.node(fact) ?? roleSpan(checked, component.role);
   const reason = `every partition would start with its own copy of this \`${fact.relation}\` fact`;
-  return [{ rule: PARTITION_RULE, span, reason }];
+  return [{ rule: 'partition', span, reason }];
 }
 
 /** Locates the durable relations that the search refused to move to another process. */
@@ -231,7 +224,7 @@ function clientCauses({ program, spans }: Checked, { view, load }: Leaf): readon
   const span = channel === undefined ? undefined : spans.channel(channel);
   if (span === undefined) return [];
   const reason = `clients send \`${channel}\` to one address, so one process receives all of it`;
-  return [{ rule: PARTITION_RULE, span, reason }];
+  return [{ rule: 'partition', span, reason }];
 }
 
 /** Falls back on a condition that has no explanation of its own here, in the rule's words. */

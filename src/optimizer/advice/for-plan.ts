@@ -5,7 +5,6 @@ import { loadProgram } from '../../language/syntax/load.ts';
 import type { Solver } from '../../proof/smt/solver.ts';
 import { predictClientRouting } from '../extract/client-routing.ts';
 import { Exclusions } from '../extract/exclusions.ts';
-import { replicates } from '../rewrite/rule.ts';
 import { describePlan } from '../search/candidate.ts';
 import type { CheckedPlan } from '../search/certified.ts';
 import { type Expansion, labelsOf } from '../search/expansions.ts';
@@ -38,7 +37,7 @@ export function adviceFor(best: CheckedPlan, search: PlanSearch, solver: Solver)
     document,
     extracted,
     ifClientsRouted,
-    replicatingRule: request.rules.find(replicates)?.name,
+    rules: request.rules,
     scalable: new Set(expansions.all.flatMap(scalableRoles)),
     seed,
     functions,

@@ -28,15 +28,7 @@ import {
   coPartition,
   type PartitionKey,
 } from '../../proof/prove/lemmas/co-partition.ts';
-import {
-  busyNames,
-  type Cause,
-  isBusy,
-  PARTITION_RULE,
-  quoted,
-  type Subject,
-  spanIn,
-} from './cause.ts';
+import { busyNames, type Cause, isBusy, quoted, type Subject, spanIn } from './cause.ts';
 
 /** The most clauses that are reported. The first is the cause, and later ones often follow from it. */
 const conflictsMax = 3;
@@ -97,7 +89,7 @@ function globalOperator(subject: Subject, clause: Clause): readonly Conflict[] {
   const { head } = clause;
   const name = quoted(subject, head.relation);
   const conflict = (kind: Conflict['kind'], reason: string): readonly Conflict[] => [
-    { kind, clause, cause: { rule: PARTITION_RULE, span: spanIn(subject, clause, head), reason } },
+    { kind, clause, cause: { rule: 'partition', span: spanIn(subject, clause, head), reason } },
   ];
   if (head.args.some(({ kind }) => kind === 'index')) {
     return conflict('numbering', `${name} numbers its facts in one sequence, across all keys`);
@@ -151,7 +143,7 @@ function conflictIn(
     pair: readonly Side[],
   ) => {
     const span = spanIn(subject, clause, node);
-    const cause = { rule: PARTITION_RULE, span, reason, ...exampleOf(subject, clause, pair) };
+    const cause = { rule: 'partition', span, reason, ...exampleOf(subject, clause, pair) };
     return [{ kind, clause, cause }];
   };
 
@@ -266,7 +258,7 @@ function exampleOf(
       const column = columns.get(relation.name);
       if (column !== undefined) keys.set(relation.name, [columnVariable(relation, column)]);
     }
-    return coPartition({ rule: PARTITION_RULE, clause: encoded, keys });
+    return coPartition({ rule: 'partition', clause: encoded, keys });
   };
   return { example: { query, relations: [...columns.keys()] } };
 }

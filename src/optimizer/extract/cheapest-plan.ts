@@ -25,7 +25,6 @@ import {
 } from '../../base/order.ts';
 import { bestTrees, bestTreesByClass, type TreeCosts } from '../../egraph/extract/best-trees.ts';
 import type { ClassId } from '../../egraph/ids.ts';
-import { machinesOf } from '../../language/ir/size.ts';
 import type { SharedHosts } from '../../language/plan/machines.ts';
 import { gatewayTimeOf } from './cost-model.ts';
 import { type Cut, type Leaf, type PlanTable, periodOf, type RoleTable } from './plan-table.ts';
@@ -122,18 +121,21 @@ function costsAt(period: number): TreeCosts<ClassId, Leaf | Cut, Choice> {
   };
 }
 
-/** Returns the cheapest plan that meets `period`, or null if some role has none. */
+/** Returns the cheapest plan whose nodes meet `period`, or null if some role has none. Its gateway may not. */
 export function cheapestForest(table: PlanTable, period: number): PlanForest | null {
   const choices = table.roles.map((role) => bestOfRole(role, period));
   const trees = choices.flatMap((choice) => (choice === undefined ? [] : [choice.tree]));
-  if (trees.length < choices.length) return null;
-  const forest = forestOf(table, trees);
-  return forest.period <= period ? forest : null;
+  return trees.length < choices.length ? null : forestOf(table, trees);
 }
 
 /** Returns the number of nodes, which exceeds that of the machines if hosts are shared. */
-function nodesOf({ shared, table, machines }: PlanForest): number {
-  return shared ? machinesOf(table.searched.base) : machines;
+function nodesOf({ table, trees }: PlanForest): number {
+  return forestOf(table, trees).machines;
+}
+
+/** Checks whether a plan has a cut or a partitioning. */
+export function isRefined({ trees }: PlanForest): boolean {
+  return trees.some((tree) => tree.kind === 'cut' || tree.leaf.partitioning !== null);
 }
 
 /**

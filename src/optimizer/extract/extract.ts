@@ -10,12 +10,17 @@ import { groupsOf } from '../../language/ir/size.ts';
 import type { Objective } from '../../language/plan/document.ts';
 import { maximizesThroughput } from '../../language/plan/wording.ts';
 import { baselineOf } from './baseline.ts';
-import { type PlanForest, simplestFirst } from './cheapest-plan.ts';
+import { isRefined, type PlanForest, simplestFirst } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
-import { loadedCandidates, loadedFront, smallestNearFastest } from './concurrency.ts';
+import {
+  loadedCandidates,
+  loadedFront,
+  loadedPeriodOf,
+  smallestNearFastest,
+} from './concurrency.ts';
 import { type CostModel, groupGainMin, toleranceOf } from './cost-model.ts';
 import { type LatencyRanking, searchByLatencyTimeSliced } from './latency.ts';
-import { originalForest } from './place.ts';
+import { originalForest, withoutRefinements } from './place.ts';
 import type { PlanTable } from './plan-table.ts';
 import { predictForest } from './predict.ts';
 import { placementGap } from './shared-hosts.ts';
@@ -96,7 +101,10 @@ export function* extractPlan(
   const isAtPeak = request.model.load?.clients === undefined;
   const { points, complete } = isAtPeak
     ? yield* paretoFrontTimeSliced(periodSweep, FRONT_FACTOR * machinesMax, machinesMax)
-    : yield* loadedCandidates(tables, machinesMax);
+    : yield* loadedCandidates(
+        [...new Set([...tables.map(withoutRefinements), ...tables])],
+        machinesMax,
+      );
   const kept = request.latencyMs === undefined ? baseline.period : Infinity;
   const periodMax = request.target === null ? kept : PICOSECONDS_PER_SECOND / request.target;
   const problem = { tables, request, machinesMax, periodMax, periodSweep, front: points };
@@ -196,10 +204,10 @@ function* choose(problem: Problem): TimeSliced<Choice> {
     return { best: ranked[0] ?? null, optimal: complete };
   }
   if (request.model.load?.clients !== undefined) {
-    const tolerance = toleranceOf(request.model, request.machinesMax);
-    return { best: smallestNearFastest(problem.front, machinesMax, tolerance), optimal: false };
+    return { best: refinedOnlyForGain(problem, chooseUnderLoad), optimal: false };
   }
-  if (maximizesThroughput(request)) return { best: chooseByThroughput(problem), optimal: true };
+  if (maximizesThroughput(request))
+    return { best: refinedOnlyForGain(problem, chooseByThroughput), optimal: true };
   // All machines have the same price, so the fewest machines also cost the fewest dollars.
   const cap = isCapped(request) ? machinesMax : Infinity;
   const fewest = cheapestPlan(tables, periodMax)?.machines ?? Infinity;
@@ -215,6 +223,34 @@ function* choose(problem: Problem): TimeSliced<Choice> {
   // Buckets take some of the original's throughput, which no allowed rewrite may win back.
   const fitsUnchanged = request.target === null && originalForest(at(tables, 0)).machines <= cap;
   return { best: fitsUnchanged ? chooseByThroughput(problem) : null, optimal: true };
+}
+
+/**
+ * Cuts and partitions run other code, so the model's errors do not cancel. They must beat the best plan
+ * without them by the tolerance.
+ */
+function refinedOnlyForGain(
+  problem: Problem,
+  chooseFrom: (problem: Problem) => PlanForest | null,
+): PlanForest | null {
+  const { request, machinesMax, front } = problem;
+  const best = chooseFrom(problem);
+  if (best === null || !isRefined(best)) return best;
+  const tables = problem.tables.filter(({ inOrder }) => !inOrder).map(withoutRefinements);
+  const plain = chooseFrom({
+    ...problem,
+    tables,
+    periodSweep: sweep(tables, machinesMax),
+    front: front.filter((each) => !isRefined(each)),
+  });
+  const fitting = [best, ...front.filter(({ machines }) => machines <= machinesMax)];
+  const shortest = Math.min(...fitting.map(loadedPeriodOf));
+  const margin = 1 + toleranceOf(request.model, request.machinesMax);
+  return plain !== null && loadedPeriodOf(plain) <= shortest * margin ? plain : best;
+}
+
+function chooseUnderLoad({ front, machinesMax, request }: Problem): PlanForest | null {
+  return smallestNearFastest(front, machinesMax, toleranceOf(request.model, request.machinesMax));
 }
 
 /**
@@ -262,7 +298,7 @@ function simplestPlan(
   machines: number,
   slowest: number,
 ): PlanForest | null {
-  const enough = cheapestOfEach(all, slowest).filter((each) => each.machines <= machines);
+  const enough = cheapestOfEach(all, slowest, machines);
   const fewestExtras = Math.min(...enough.map(({ table }) => table.extras ?? 0));
   const tables = all.filter(({ extras = 0 }) => extras <= fewestExtras);
   const found = fastestWithin(sweep(tables, machines), machines);

@@ -2,14 +2,17 @@
 
 import { at, defined } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
-import { membersOf } from '../../language/ir/size.ts';
-import type { NodeCost, PlacedNode } from '../../language/plan/machines.ts';
-import { leavesOfTree, type PlanForest } from './cheapest-plan.ts';
+import { roleNamed } from '../../language/ir/schema.ts';
+import { nameComponents } from '../../language/plan/component-names.ts';
+import { roleSize } from '../../language/plan/describe.ts';
+import type { NodeCost, PlacedNode, RoleSize } from '../../language/plan/machines.ts';
+import { leavesOfTree, type PlacedLeaf, type PlanForest } from './cheapest-plan.ts';
 import type { CostModel } from './cost-model.ts';
+import { placeForest } from './place.ts';
 import type { Leaf } from './plan-table.ts';
 
-/** All times are picoseconds per command. */
-export interface RoleCost {
+/** A role of a lowered plan. All times are picoseconds per command. */
+export interface RoleCost extends RoleSize {
   readonly period: number;
   /** The part of `period` that goes to waking up and to sockets. Messages inside a host need neither. */
   readonly network: number;
@@ -17,26 +20,41 @@ export interface RoleCost {
   readonly checkpoints: number;
   /** The load of each further member, as a share of the first one's. */
   readonly followerShare: number;
-  readonly members: number;
-  /** By role: the share of this role's messages that it exchanges with that one. */
+  /** The role before any cut, and the nodes that one of its members now has. */
+  readonly uncut: { readonly role: string; readonly nodes: number };
+  /** By uncut role: the share of this role's messages that it exchanges with that one. */
   readonly neighbours: ReadonlyMap<string, number>;
 }
 
-/** Returns the costs of the roles of a plan without cuts. */
-export function roleCosts({ table, trees }: PlanForest): ReadonlyMap<string, RoleCost> {
-  const costs = trees.flatMap(leavesOfTree).map(({ leaf, period }, index) => {
+/** Returns the costs of a plan's components, by the names of the roles that they become. */
+export function roleCosts(forest: PlanForest): ReadonlyMap<string, RoleCost> {
+  const { table, trees } = forest;
+  const { base } = table.searched;
+  const costs = trees.flatMap((tree, index) => {
     const { role, followerShare = 1, checkpointTime = 0 } = at(table.roles, index);
-    const cost: RoleCost = {
-      period,
-      network: Math.min(period, networkTime(leaf, table.model)),
-      checkpoints: 1e6 * checkpointTime,
+    const size = roleSize(
+      base,
+      defined(roleNamed(base, role), 'a table has the roles of its program'),
+    );
+    const instancesOf = ({ leaf, processes }: PlacedLeaf): number =>
+      leaf.partitioning === null ? size.instances : processes;
+    const leaves = leavesOfTree(tree);
+    const uncut = { role, nodes: sum(leaves.map(instancesOf)) };
+    return leaves.map((placed) => ({
+      ...size,
+      instances: instancesOf(placed),
+      period: placed.period,
+      network: Math.min(placed.period, networkTime(placed.leaf, table.model)),
+      checkpoints: placed.leaf.load.work.record > 0 ? (1e6 * checkpointTime) / placed.processes : 0,
       followerShare,
-      members: membersOf(table.searched.base, role),
-      neighbours: neighboursOf(leaf),
-    };
-    return [role, cost] as const;
+      uncut,
+      neighbours: neighboursOf(placed.leaf),
+    }));
   });
-  return new Map(costs);
+  const names = trees.some(({ kind }) => kind === 'cut')
+    ? nameComponents(base, placeForest(table, forest).placement)
+    : costs.map(({ name }) => name);
+  return new Map(names.map((name, index) => [name, { ...at(costs, index), name }]));
 }
 
 /** Returns the function that prices a node on a host. */
@@ -51,9 +69,10 @@ export function nodeCostOf(costs: ReadonlyMap<string, RoleCost>): NodeCost {
     for (const peer of host) {
       // The replicas of a group pause together. Another group with a node here waits for them too.
       if (peer.group !== node.group) stalledShare = Math.max(stalledShare, shareOf(peer));
-      else if (peer.role !== node.role) {
-        const ofRole = neighbours.get(peer.role) ?? 0;
-        localShare += (ofRole * shareOf(peer)) / activeMembers(costOf(peer));
+      else {
+        const { role, nodes } = costOf(peer).uncut;
+        const ofRole = neighbours.get(role) ?? 0;
+        localShare += (ofRole * shareOf(peer)) / (nodes * activeMembers(costOf(peer)));
       }
     }
     const saved = network * Math.min(1, localShare);
@@ -62,7 +81,7 @@ export function nodeCostOf(costs: ReadonlyMap<string, RoleCost>): NodeCost {
 }
 
 /** Returns the load of all members of a role, as a multiple of the first one's. */
-export function activeMembers({ members, followerShare }: RoleCost): number {
+export function activeMembers({ of: members, followerShare }: RoleCost): number {
   return 1 + (members - 1) * followerShare;
 }
 

@@ -139,6 +139,16 @@ export function originalForest(table: PlanTable): PlanForest {
   );
 }
 
+/** Returns the table without its cuts and partitionings, which is the same object if it has none. */
+export const withoutRefinements: (table: PlanTable) => PlanTable = memoized((table: PlanTable) => {
+  const isPlain = ({ classes }: RoleTable) => classes.flatMap(({ nodes }) => nodes).length === 1;
+  if (table.roles.every(isPlain)) return table;
+  const roles = table.roles.map((role) => {
+    return { ...role, classes: [{ id: role.root, nodes: [unsplit(role, role.root).leaf] }] };
+  });
+  return { ...table, roles };
+});
+
 function undoSteps(role: RoleTable, tree: PlanTree): PlanTree {
   if (tree.kind === 'cut') return unsplit(role, tree.plan);
   const leaf = { ...tree.leaf, partitioning: null, shareOf: () => 1 };

@@ -129,6 +129,8 @@ export interface PlanTable {
   readonly chosen: Counts;
   /** Present if nodes may share the hosts of such machines. */
   readonly sharedOn?: Hardware;
+  /** True if only plans with a cut or a partitioning may share hosts. */
+  readonly packsOnlyRefined?: boolean;
   /** The number of passes and client routes that its plans need. A plan must gain by them. */
   readonly extras?: number;
   /** True if a command waits for a batch. */

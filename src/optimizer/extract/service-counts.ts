@@ -11,10 +11,16 @@ import { sum } from '../../base/collections.ts';
 import { memoized } from '../../base/memoized.ts';
 import { withParameters } from '../../language/ir/constant.ts';
 import { familyOf } from '../../language/ir/size.ts';
-import { bestOfRole, processesMax } from './cheapest-plan.ts';
+import { bestOfRole, cheapestForest, type PlanForest, processesMax } from './cheapest-plan.ts';
 import type { Count } from './component-load.ts';
 import type { Counts } from './count.ts';
 import { leavesOf, type PlanTable, periodOf, type RoleTable } from './plan-table.ts';
+
+/** Returns the plan with the fewest nodes that each meet `period`, or null if there is none. */
+export function fewestNodes(table: PlanTable, period: number): PlanForest | null {
+  const counts = cheapestCounts(table, period);
+  return counts && cheapestForest(withCounts(table, counts), period);
+}
 
 /** Returns the cheapest numbers with which every node meets `period`, or null if there are none. */
 export function cheapestCounts(table: PlanTable, period: number): Counts | null {

@@ -9,53 +9,53 @@
 import { memoized } from '../../base/memoized.ts';
 import { compareNumbers, sorted, sortedBy } from '../../base/order.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
-import { cheapestForest, type PlanForest } from './cheapest-plan.ts';
+import type { PlanForest } from './cheapest-plan.ts';
 import { gatewayTimeOf } from './cost-model.ts';
 import type { PlanTable } from './plan-table.ts';
-import { breakpointsOf, cheapestCounts, withCounts } from './service-counts.ts';
+import { breakpointsOf, fewestNodes } from './service-counts.ts';
 import { cheapestShared, fewestSharedHosts, sharedPeriods } from './shared-hosts.ts';
 
-/** Returns the cheapest plan of any table that meets `period`. */
-export function cheapestPlan(tables: readonly PlanTable[], period: number): PlanForest | null {
-  // Packing is slow, so a table is packed only if its bound could match the best plan so far.
+/** Returns the cheapest plan of any table that meets `period`, or null if none has at most `machinesMax`. */
+export function cheapestPlan(
+  tables: readonly PlanTable[],
+  period: number,
+  machinesMax: number = Infinity,
+): PlanForest | null {
+  // Packing is slow, so the most promising table goes first, and limits the others.
   const boundOf = (table: PlanTable): number =>
     Math.min(
       cheapestApartOf(table)(period)?.machines ?? Infinity,
       fewestSharedHosts(table, period),
     );
-  let fewest = Infinity;
+  let fewest = machinesMax;
   for (const table of sortedBy(tables, boundOf)) {
-    if (boundOf(table) >= fewest) break;
-    fewest = Math.min(fewest, cheapestOfEach([table], period)[0]?.machines ?? Infinity);
+    fewest = cheapestOfEach([table], period, fewest)[0]?.machines ?? fewest;
   }
-  const candidates = tables.filter((table) => boundOf(table) <= fewest);
-  return cheapestOfEach(candidates, period)[0] ?? null;
+  return cheapestOfEach(tables, period, fewest)[0] ?? null;
 }
 
 /**
- * Returns each table's cheapest plans for `period`, with and without shared hosts, best first. Ties go
- * to the plans without, and then to the earlier table.
+ * Returns each table's cheapest plans for `period` on at most `machinesMax`, with and without shared hosts,
+ * best first. Ties go to the plans without, and then to the earlier table.
  */
 export function cheapestOfEach(
   tables: readonly PlanTable[],
   period: number,
+  machinesMax: number = Infinity,
 ): readonly PlanForest[] {
   const apart = tables.flatMap((table) => cheapestApartOf(table)(period) ?? []);
-  const shared = tables.flatMap((table) => cheapestSharedOf(table)(period) ?? []);
-  return sortedBy([...apart, ...shared], ({ machines }) => machines);
+  const shared = tables.flatMap((table) => cheapestShared(table, period, machinesMax) ?? []);
+  const fitting = [...apart, ...shared].filter(({ machines }) => machines <= machinesMax);
+  return sortedBy(fitting, ({ machines }) => machines);
 }
 
 type PlanByPeriod = (period: number) => PlanForest | null;
 
 const cheapestApartOf = memoized((table: PlanTable) =>
   cachedByPeriod((period) => {
-    const counts = cheapestCounts(table, period);
-    return counts && cheapestForest(withCounts(table, counts), period);
+    const forest = fewestNodes(table, period);
+    return forest !== null && forest.period <= period ? forest : null;
   }),
-);
-
-const cheapestSharedOf = memoized((table: PlanTable) =>
-  cachedByPeriod((period) => cheapestShared(table, period)),
 );
 
 /** The cheapest plan for a period is also the cheapest for any shorter one that it meets. */
@@ -79,7 +79,7 @@ function cachedByPeriod(cheapest: PlanByPeriod): PlanByPeriod {
 export interface Sweep {
   /** The breakpoints in picoseconds per command, ascending. */
   readonly periods: readonly number[];
-  /** Returns the cheapest plan at `periods[index]`, or null if there is none. */
+  /** Returns the cheapest plan at `periods[index]`, or null if none fits the sweep's machines. */
   readonly at: (index: number) => PlanForest | null;
 }
 
@@ -97,7 +97,7 @@ export function sweep(tables: readonly PlanTable[], machinesMax: number): Sweep 
   const at = (index: number): PlanForest | null => {
     const cached = cache.get(index);
     if (cached !== undefined) return cached;
-    const forest = cheapestPlan(tables, periods[index] ?? 0);
+    const forest = cheapestPlan(tables, periods[index] ?? 0, machinesMax);
     cache.set(index, forest);
     return forest;
   };

@@ -160,6 +160,8 @@ export interface RefinementRule {
   readonly keepsBatches?: true;
   /** True if its cut only hides the moved component from clients, so that `--route-clients` saves it. */
   readonly hidesFromClients?: true;
+  /** Set on the plainest rule with this kind of proposal. The advice explains obstacles in its name. */
+  readonly standsFor?: Proposal['kind'];
   /** Proposes candidates. It must be pure and yield finitely many, in a deterministic order. */
   readonly choose: (site: Site) => Iterable<Proposal>;
   readonly where: readonly Condition[];

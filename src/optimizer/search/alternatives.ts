@@ -47,7 +47,9 @@ export function* alternativesOf({
     add(boundOf(first, extracted));
   }
   const own = shapeOf(chosen.labels, extracted.forest);
+  // The bound of the chosen design says why the plan has no cuts.
   const isUseful = ({ design, alternative }: Row): boolean =>
+    (design === chosen.expansion && alternative.deployment === undefined) ||
     [...found.values()].every(
       (other) => other.design !== design || !subsumes(other.alternative, alternative),
     );
@@ -87,10 +89,13 @@ function* bestOfShape(
   return { name, throughput, bottleneck, machines: deployment.machines, deployment };
 }
 
-/** Returns the bound of a pruned design, or null if no refinement could add to it. */
-function boundOf({ labels, ideal }: CostedBranch, extracted: Extracted): Alternative | null {
-  const bound = ideal && bestOf([ideal], extracted);
-  if (bound === null || shapeOf(labels, bound) === shapeName(labels)) return null;
+/** Returns the bound of a pruned design. It includes the plans without refinements. */
+function boundOf(
+  { labels, tables, ideal }: CostedBranch,
+  extracted: Extracted,
+): Alternative | null {
+  const bound = ideal && bestOf([...tables, ideal], extracted);
+  if (bound === null) return null;
   const leaves = bound.trees.flatMap(leavesOfTree);
   const busiest = at(
     sortedBy(leaves, ({ period }) => -period),

@@ -8,9 +8,9 @@
 import { sum } from '../../base/collections.ts';
 import { hasJavaScript } from '../../language/ir/schema.ts';
 import { maximizesThroughput } from '../../language/plan/wording.ts';
-import type { PlanForest } from '../extract/cheapest-plan.ts';
+import { isRefined, type PlanForest } from '../extract/cheapest-plan.ts';
 import { loadedPeriodOf, waitOf } from '../extract/concurrency.ts';
-import { NO_WORK, timeOf, type Work } from '../extract/cost-model.ts';
+import { NO_WORK, timeOf, toleranceOf, type Work } from '../extract/cost-model.ts';
 import { type Extracted, toleranceBeside } from '../extract/extract.ts';
 import { originalForest } from '../extract/place.ts';
 import { type Leaf, type PlanTable, withEvenPartitions } from '../extract/plan-table.ts';
@@ -18,7 +18,7 @@ import { cheapestPlan, fastestWithin, sweep } from '../extract/throughput.ts';
 import type { Expansion } from './expansions.ts';
 
 /** Returns the table whose plans bound those of a design. They cannot be lowered. */
-export function idealTable({ sharedOn: _, ...uncut }: PlanTable, expansion: Expansion): PlanTable {
+export function idealTable(uncut: PlanTable, expansion: Expansion): PlanTable {
   const { terms, counts = [], program } = expansion;
   const divisibleShare = (leaf: Leaf): number => {
     const { role } = leaf.view.component;
@@ -29,7 +29,7 @@ export function idealTable({ sharedOn: _, ...uncut }: PlanTable, expansion: Expa
     const functions = hasJavaScript(program) ? 0 : leaf.load.functionTime;
     return (1e6 * (functions + timeOf(sendingWork(leaf), uncut.model.work))) / leaf.picoseconds;
   };
-  return withEvenPartitions(uncut, divisibleShare);
+  return { ...withEvenPartitions(uncut, divisibleShare), packsOnlyRefined: true };
 }
 
 function sendingWork({ view, load: { work, sent = {} } }: Leaf): Work {
@@ -53,14 +53,21 @@ export function mayWin(ideal: PlanTable, uncut: PlanTable, best: Extracted): boo
   const { forest, request, reached, periodMax } = best;
   const cap = best.isCapped ? best.machinesMax : Infinity;
   const needsFewer = (period: number, machinesMax: number): boolean => {
-    const machinesOf = (table: PlanTable) => cheapestPlan([table], period)?.machines ?? Infinity;
-    const machines = machinesOf(ideal);
-    return machines <= machinesMax && machines < machinesOf(uncut);
+    const machinesOf = (table: PlanTable) =>
+      cheapestPlan([table], period, machinesMax)?.machines ?? Infinity;
+    return machinesOf(ideal) < machinesOf(uncut);
   };
   if (!reached) return needsFewer(periodMax, cap);
   const { machines } = forest;
   // No cut shortens the wait of the planned clients, so the design has this period left.
   const period = loadedPeriodOf(forest) - waitOf(originalForest(uncut));
+  if (!isRefined(forest)) {
+    // Refinements must gain more than the tolerance, or reach the target on fewer machines.
+    const margin = 1 + toleranceOf(request.model, request.machinesMax);
+    const clearlyFaster = period - loadedPeriodOf(forest) * (1 - 1 / margin) - 1;
+    if (maximizesThroughput(request)) return needsFewer(clearlyFaster, cap);
+    return needsFewer(clearlyFaster, machines) || needsFewer(periodMax, machines - 1);
+  }
   // A faster plan on as many machines always wins.
   if (needsFewer(period - 1, machines)) return true;
   // A smaller plan wins if it reaches the target.

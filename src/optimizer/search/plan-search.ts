@@ -264,11 +264,11 @@ export class PlanSearch {
     const extras = passesOf(normalized).length + Number(space.introduced.routeClients === true);
     const mayShare = mayShareHosts(expansions.original.checked, cluster, request);
     const built = await runTimeSliced(costing, request.signal);
-    // Only uncut plans are packed, and the first table has the cheapest of those.
     const tables = built.map((table, index) => ({
       ...table,
       extras,
-      ...(mayShare && index === 0 && { sharedOn: cluster }),
+      // The first table has the cheapest of the plans without refinements.
+      ...(mayShare && { sharedOn: cluster, packsOnlyRefined: index > 0 }),
     }));
     const costs = { key, usable, tables };
     this.#costs.set(branch, costs);

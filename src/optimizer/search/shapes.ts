@@ -54,8 +54,8 @@ export function tablesOfShape(
   const isRefinement = (word: string) => refinementKinds.some((kind) => kind === word);
   if (!labels.every((each) => words.includes(each)) || !kinds.every(isRefinement)) return [];
   if (kinds.length > 0) {
-    // Only plans without refinements share hosts, and one of those would hide the shape.
-    return tables.map(({ sharedOn: _, ...apart }) => restricted(apart, kinds));
+    // A packed plan without refinements would hide the shape.
+    return tables.map((table) => ({ ...restricted(table, kinds), packsOnlyRefined: true }));
   }
   // Passes and client routes only prepare refinements.
   return tables.filter(({ extras = 0 }) => extras === 0).map((table) => restricted(table, kinds));

@@ -14,6 +14,7 @@ export const TAG_BYTES = 2;
 export const FRAGMENT = 9;
 const initialBytes = 1 << 12;
 const keptBytesMax = 1 << 20;
+const burstBytesMin = keptBytesMax / 4;
 
 export class ByteWriter {
   bytes: Buffer = Buffer.allocUnsafeSlow(initialBytes);
@@ -130,10 +131,16 @@ export class ByteWriter {
     const before = this.bytes;
     let size = before.length;
     while (size < sizeMin) size *= 2;
+    this.#use(this.#takeReleased(size) ?? Buffer.allocUnsafeSlow(size));
+    before.copy(this.bytes, 0, 0, this.at);
+  }
+
+  /** Only another burst gets the released buffer. Moderate traffic would keep it from being collected. */
+  #takeReleased(size: number): Buffer | undefined {
+    if (size < burstBytesMin) return undefined;
     const released = this.#released?.deref();
     this.#released = null;
-    this.#use(released && released.length >= size ? released : Buffer.allocUnsafeSlow(size));
-    before.copy(this.bytes, 0, 0, this.at);
+    return released && released.length >= size ? released : undefined;
   }
 
   #use(bytes: Buffer): void {

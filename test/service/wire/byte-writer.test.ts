@@ -25,6 +25,18 @@ test('the next burst reuses the buffer, and keeps what it has written', () => {
   expect(writer.written()[0]).toBe(7);
 });
 
+test('moderate traffic after a burst leaves the large buffer to the collector', () => {
+  const { writer } = afterBurst();
+  writer.claim(MiB / 16);
+  expect(writer.bytes.length).toBeLessThan(MiB);
+});
+
+test('a larger burst gets a buffer of its own size', () => {
+  const { writer } = afterBurst();
+  writer.claim(20 * MiB);
+  expect(writer.written().length).toBe(20 * MiB);
+});
+
 test('a buffer that a socket still reads is not reused', () => {
   const { writer, large } = afterBurst();
   writer.claim(2 * MiB);

@@ -62,7 +62,7 @@ export function alternativeLines(
 }
 
 const boundNote =
-  'Cuts and partitions split a role, as proxy leaders do. "At most" splits all work for free, except the execution at the replicas. It assumes no passes, and a host for each node.';
+  'Cuts and partitions split a role, as proxy leaders do. "At most" splits all work for free, except the execution at the replicas. It assumes no passes.';
 
 function whyLost(alternative: Alternative, { plan, cost }: PlanDocument): string {
   const { deployment, throughput, machines } = alternative;

@@ -27,8 +27,9 @@ export function blockedLines(
   for (let complete = blocked.length; ; complete--) {
     const entries = blocked.flatMap((each, at) => {
       const heading = blockedHeading(document, each);
-      const place = placeOf(document, each, columns);
-      if (at >= complete) return [truncate(`  ${at + 1}. ${place}: ${heading}`, columns)];
+      if (at >= complete) {
+        return [truncate(`  ${at + 1}. ${placeOf(document, each, columns)}: ${heading}`, columns)];
+      }
       const headingLines = wrap(`${at + 1}. ${heading}`, columns - 2, 3);
       return [...headingLines.map((line) => `  ${line}`), ...detailLines(document, each, stream)];
     });

@@ -5,12 +5,18 @@
 
 import { defined } from '../../../../base/assert.ts';
 import { compareFacts, type Fact } from '../../value.ts';
-import type { Counted, TupleKey } from './tuple-heap.ts';
-import { keyOfTuple, TupleHeap } from './tuple-heap.ts';
+import { hashValue } from './hash.ts';
+import { type Counted, TupleHeap } from './tuple-heap.ts';
+
+/** A tuple in the chain of its hash. A hash costs far less than a string that identifies a record. */
+interface Entry extends Counted {
+  next: Entry | undefined;
+}
 
 /** A multiset of tuples with access to the least or the greatest. */
 export class RunnersUp {
-  readonly #tuples = new Map<TupleKey, Counted>();
+  size = 0;
+  readonly #chains = new Map<number, Entry>();
   readonly #heap: TupleHeap;
 
   constructor(first: 'least' | 'greatest') {
@@ -19,39 +25,64 @@ export class RunnersUp {
     );
   }
 
-  get size(): number {
-    return this.#tuples.size;
-  }
-
   /**
    * Adds `sign` to the tuple's multiplicity. A deletion may precede its insertion within a tick.
    */
   change(sign: number, tuple: Fact): void {
-    const key = keyOfTuple(tuple);
-    const existing = this.#tuples.get(key);
+    const hash = hashOf(tuple);
+    const existing = this.#find(hash, tuple);
     if (existing === undefined) {
-      this.#tuples.set(key, { tuple, times: sign });
+      this.#chains.set(hash, { tuple, times: sign, next: this.#chains.get(hash) });
       this.#heap.push(tuple);
+      this.size += 1;
       return;
     }
     existing.times += sign;
-    if (existing.times === 0) this.#tuples.delete(key);
+    if (existing.times === 0) this.#remove(hash, existing);
   }
 
   /** Returns the best tuple, or null if there is none. Call it after all changes of the tick. */
   first(): Fact | null {
-    const tuples = this.#tuples;
-    if (tuples.size === 0) return null;
-    const isLive = (tuple: Fact): boolean => tuples.has(keyOfTuple(tuple));
-    const all = (): readonly Fact[] => Array.from(tuples.values(), ({ tuple }) => tuple);
-    return this.#heap.top(isLive, tuples.size, all);
+    if (this.size === 0) return null;
+    const isLive = (tuple: Fact): boolean => this.#find(hashOf(tuple), tuple) !== undefined;
+    return this.#heap.top(isLive, this.size, () => this.#all());
   }
 
   /** Removes the tuple and returns its multiplicity. */
   take(tuple: Fact): number {
-    const key = keyOfTuple(tuple);
-    const { times } = defined(this.#tuples.get(key), 'a stored tuple');
-    this.#tuples.delete(key);
-    return times;
+    const hash = hashOf(tuple);
+    const entry = defined(this.#find(hash, tuple), 'a stored tuple');
+    this.#remove(hash, entry);
+    return entry.times;
   }
+
+  #find(hash: number, tuple: Fact): Entry | undefined {
+    let entry = this.#chains.get(hash);
+    while (entry !== undefined && compareFacts(entry.tuple, tuple) !== 0) entry = entry.next;
+    return entry;
+  }
+
+  #remove(hash: number, entry: Entry): void {
+    let before = defined(this.#chains.get(hash), 'an entry is in its chain');
+    this.size -= 1;
+    if (before !== entry) {
+      while (before.next !== entry) before = defined(before.next, 'an entry is in its chain');
+      before.next = entry.next;
+    } else if (entry.next === undefined) this.#chains.delete(hash);
+    else this.#chains.set(hash, entry.next);
+  }
+
+  #all(): readonly Fact[] {
+    const tuples: Fact[] = [];
+    for (const first of this.#chains.values()) {
+      for (let entry: Entry | undefined = first; entry; entry = entry.next)
+        tuples.push(entry.tuple);
+    }
+    return tuples;
+  }
+}
+
+/** Keeps 30 bits, so that the map's key is a small integer and needs no allocation. */
+function hashOf(tuple: Fact): number {
+  return hashValue(tuple) >> 2;
 }
