@@ -7,6 +7,7 @@ import { serviceRules } from '../../rules/index.ts';
 import { defined } from '../../src/base/assert.ts';
 import type { Source } from '../../src/base/source.ts';
 import { type OptimizeOptions, optimize } from '../../src/index.ts';
+import { sharesHosts } from '../../src/language/plan/machines.ts';
 import { printEGraph } from '../../src/optimizer/search/print-egraph.ts';
 import type { EGraphDocument } from '../../src/tools/explorer/document.ts';
 import { filesUnder, root } from '../support/files.ts';
@@ -42,15 +43,14 @@ test.each(['proxies', 'batched', ''])('voting has no alternative `%s`', async (a
   expect(result).toMatchObject({ kind: 'err', error: [{ code: 'CM0009' }] });
 });
 
-test('batches and cuts compose', soak, async () => {
-  const { document } = await optimized(loadService('journal').source);
-  expect(document).toMatchObject({ shape: 'batched+cuts', certificate: { verdict: 'certified' } });
-  const uncut = defined(
-    document.alternatives?.find(({ name }) => name === 'batched'),
-    'a loser',
-  );
+test('batches and cuts compose, and their standbys share hosts', soak, async () => {
+  const { source } = loadService('journal');
+  const uncut = (await optimized(source, { alternative: 'batched' })).document.plan.predicted;
   expect(uncut.bottleneck).toBe('proposer');
-  expect(document.plan.predicted.throughput).toBeGreaterThan(1.25 * uncut.throughput);
+  const { document } = await optimized(source, { target: 1.2 * uncut.throughput });
+  expect(document).toMatchObject({ shape: 'batched+cuts', certificate: { verdict: 'certified' } });
+  expect(document.plan.predicted.throughput).toBeGreaterThanOrEqual(1.2 * uncut.throughput);
+  expect(sharesHosts(document.plan)).toBe(true);
 });
 
 test(

@@ -129,8 +129,8 @@ export interface PlanTable {
   readonly chosen: Counts;
   /** Present if nodes may share the hosts of such machines. */
   readonly sharedOn?: Hardware;
-  /** True if only plans with a cut or a partitioning may share hosts. */
-  readonly packsOnlyRefined?: boolean;
+  /** Restricts shared hosts to the plans with a cut or a partitioning, or to those without. */
+  readonly packsOnly?: 'refined' | 'plain';
   /** The number of passes and client routes that its plans need. A plan must gain by them. */
   readonly extras?: number;
   /** True if a command waits for a batch. */
@@ -189,6 +189,11 @@ export function withOnly(table: PlanTable, isAllowed: (node: Leaf | Cut) => bool
     classes: role.classes.map(({ id, nodes }) => ({ id, nodes: nodes.filter(isAllowed) })),
   }));
   return { ...table, roles };
+}
+
+/** Returns the table in which no plan without a cut or a partitioning shares hosts. */
+export function packingOnlyRefined({ sharedOn, packsOnly, ...apart }: PlanTable): PlanTable {
+  return sharedOn && packsOnly !== 'plain' ? { ...apart, sharedOn, packsOnly: 'refined' } : apart;
 }
 
 export function leavesOf(table: Pick<PlanTable, 'roles'>): readonly Leaf[] {

@@ -37,7 +37,7 @@ export function cheapestShared(table: PlanTable, period: number, limit: number):
     for (let packer = firstPacker(source, period); packer !== null; ) {
       const hostsMax: number = best ? best.machines - 1 : Math.min(limit, nodesMax);
       if (packer.fewestHosts(period) > hostsMax) break;
-      const isWanted = !table.packsOnlyRefined || isRefined(packer.apart);
+      const isWanted = table.packsOnly !== 'refined' || isRefined(packer.apart);
       best = (isWanted && packer.cheapest(period, hostsMax)) || best;
       packer = packerFor(source, packer.heaviest - 1);
     }
@@ -47,7 +47,9 @@ export function cheapestShared(table: PlanTable, period: number, limit: number):
 
 /** The plan with the fewest nodes need not have the least work, so plans without refinements compete too. */
 function sourcesOf(table: PlanTable): readonly PlanTable[] {
-  return table.packsOnlyRefined ? [table] : [...new Set([withoutRefinements(table), table])];
+  if (table.packsOnly === 'refined') return [table];
+  const plain = withoutRefinements(table);
+  return table.packsOnly === 'plain' || plain === table ? [plain] : [plain, table];
 }
 
 /** Returns periods from the whole work on one host, down to an equal share of it on `hostsMax`. */

@@ -13,7 +13,12 @@ import { loadedPeriodOf, waitOf } from '../extract/concurrency.ts';
 import { NO_WORK, timeOf, toleranceOf, type Work } from '../extract/cost-model.ts';
 import { type Extracted, toleranceBeside } from '../extract/extract.ts';
 import { originalForest } from '../extract/place.ts';
-import { type Leaf, type PlanTable, withEvenPartitions } from '../extract/plan-table.ts';
+import {
+  type Leaf,
+  type PlanTable,
+  packingOnlyRefined,
+  withEvenPartitions,
+} from '../extract/plan-table.ts';
 import { cheapestPlan, fastestWithin, sweep } from '../extract/throughput.ts';
 import type { Expansion } from './expansions.ts';
 
@@ -29,7 +34,7 @@ export function idealTable(uncut: PlanTable, expansion: Expansion): PlanTable {
     const functions = hasJavaScript(program) ? 0 : leaf.load.functionTime;
     return (1e6 * (functions + timeOf(sendingWork(leaf), uncut.model.work))) / leaf.picoseconds;
   };
-  return { ...withEvenPartitions(uncut, divisibleShare), packsOnlyRefined: true };
+  return packingOnlyRefined(withEvenPartitions(uncut, divisibleShare));
 }
 
 function sendingWork({ view, load: { work, sent = {} } }: Leaf): Work {

@@ -262,13 +262,11 @@ export class PlanSearch {
       tablesWithRouteCosts(searched, loads, expansions.original, request),
     );
     const extras = passesOf(normalized).length + Number(space.introduced.routeClients === true);
-    const mayShare = mayShareHosts(expansions.original.checked, cluster, request);
     const built = await runTimeSliced(costing, request.signal);
     const tables = built.map((table, index) => ({
       ...table,
       extras,
-      // The first table has the cheapest of the plans without refinements.
-      ...(mayShare && { sharedOn: cluster, packsOnlyRefined: index > 0 }),
+      ...sharingOf(expansions.original.checked, cluster, request, index),
     }));
     const costs = { key, usable, tables };
     this.#costs.set(branch, costs);
@@ -310,10 +308,23 @@ export function branchOf({ table }: PlanForest, branches: readonly CostedBranch[
 }
 
 /**
+ * Says which plans of a branch's table may share hosts. The first table has the cheapest plain plans.
+ *
  * Only a log says which failures it tolerates. Other roles may be meant to fail independently, as a
- * primary and its backup are, so they share hosts only if the program does not fit otherwise.
+ * primary and its backup are. They share hosts only if the program does not fit otherwise, and are then
+ * not spread over more of them.
  */
-function mayShareHosts({ written, program }: Checked, cluster: Cluster, request: OptimizeRequest) {
-  if (isReplicated(written)) return request.sharesHosts ?? true;
-  return placeOnMachines(describeRoles(program), cluster).length > (cluster.machines ?? Infinity);
+function sharingOf(
+  { written, program }: Checked,
+  sharedOn: Cluster,
+  { sharesHosts = true, model }: OptimizeRequest,
+  index: number,
+): Pick<PlanTable, 'sharedOn' | 'packsOnly'> {
+  const hasLog = isReplicated(written);
+  const needed = () => placeOnMachines(describeRoles(program), sharedOn).length;
+  if (hasLog ? !sharesHosts : needed() <= (sharedOn.machines ?? Infinity)) return {};
+  // Published studies give each part of a cut role a machine.
+  const packsCuts = hasLog && !model.spendsWholeCap;
+  if (index > 0) return packsCuts ? { sharedOn, packsOnly: 'refined' } : {};
+  return packsCuts ? { sharedOn } : { sharedOn, packsOnly: 'plain' };
 }

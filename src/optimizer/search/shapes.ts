@@ -7,7 +7,13 @@ import type { Diagnostic } from '../../base/diagnostic.ts';
 import { BUCKETS_RULE } from '../../language/ir/design.ts';
 import { leavesOfTree, type PlanForest } from '../extract/cheapest-plan.ts';
 import { costModelMessages } from '../extract/messages.ts';
-import { type Cut, type Leaf, type PlanTable, withOnly } from '../extract/plan-table.ts';
+import {
+  type Cut,
+  type Leaf,
+  type PlanTable,
+  packingOnlyRefined,
+  withOnly,
+} from '../extract/plan-table.ts';
 import type { OptimizeRequest } from './request.ts';
 
 /** The words for the kinds of refinement. */
@@ -55,7 +61,7 @@ export function tablesOfShape(
   if (!labels.every((each) => words.includes(each)) || !kinds.every(isRefinement)) return [];
   if (kinds.length > 0) {
     // A packed plan without refinements would hide the shape.
-    return tables.map((table) => ({ ...restricted(table, kinds), packsOnlyRefined: true }));
+    return tables.map((table) => packingOnlyRefined(restricted(table, kinds)));
   }
   // Passes and client routes only prepare refinements.
   return tables.filter(({ extras = 0 }) => extras === 0).map((table) => restricted(table, kinds));

@@ -117,6 +117,18 @@ test('a standby joins a light host, and leaves the busy ones alone', () => {
   expect(cost).toBe(10);
 });
 
+test('the busy parts of a cut role get hosts of their own, and its standbys share', () => {
+  const roles = [role('leader', 2), role('proxy', 2, { origin: 'leader' }), role('acceptor', 2)];
+  const costOf: NodeCost = ({ role, member }) => {
+    if (role === 'acceptor') return 5;
+    return member === 0 ? 10 : 1;
+  };
+  const hardware = { cores: 1, spares };
+  const { cost, placement } = shareHosts(roles, hardware, 4, costOf);
+  expect(cost).toBe(10);
+  expect(findMisplaced(placement, roles, hardware)).toBeNull();
+});
+
 test('the first batcher shares a host with the first proposer', () => {
   const costs = new Map([
     ['store', 8],
