@@ -2,7 +2,7 @@
  * Emits incrementally maintained `min`, `max` and `choose` aggregates.
  *
  * Most groups have one row, so the current extremum lives in the fields of the group's record. The
- * other rows are kept in a heap (runtime/runners-up.ts), so that the extremum survives deletions.
+ * other rows are kept in a heap (runtime/tuple-multiset.ts), so that the extremum survives deletions.
  */
 
 import type { Type } from '../../../../language/ir/type.ts';

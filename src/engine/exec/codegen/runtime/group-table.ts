@@ -11,17 +11,16 @@ import { addend, type HeadPart, tupleToValue } from '../../aggregate.ts';
 import { addToSum, exact, type Sum } from '../../arithmetic.ts';
 import type { FaultHandler } from '../../fault.ts';
 import { compareFacts, distinctSorted, type Fact, keyOfValue, type Value } from '../../value.ts';
-import type { Counted } from './tuple-heap.ts';
-import { keyOfColumn, keyOfTuple, TupleHeap, type TupleKey } from './tuple-heap.ts';
+import { keyOfColumn, type TupleKey } from './tuple-heap.ts';
+import { TupleMultiset } from './tuple-multiset.ts';
 
 /** Receives a head fact that is deleted (-1) or inserted (1). */
 export type Emit = (sign: -1 | 1, head: Fact) => void;
 
 interface Column {
   /** The distinct tuples of the aggregate's expressions, with their multiplicities. */
-  readonly tuples: Map<TupleKey, Counted>;
+  readonly tuples: TupleMultiset;
   sum: Sum;
-  readonly heap: TupleHeap | null;
 }
 
 interface Group {
@@ -33,6 +32,12 @@ interface Group {
 }
 
 type AggregatePart = Extract<HeadPart, { readonly kind: 'aggregate' }>;
+
+const firstOf: Partial<Record<AggregateName, 'least' | 'greatest'>> = {
+  max: 'greatest',
+  min: 'least',
+  choose: 'least',
+};
 
 /** The groups of one aggregate clause on one machine. */
 export class GroupTable {
@@ -104,10 +109,7 @@ export class GroupTable {
 
   #newGroup(row: Fact): Group {
     const columns = this.#aggregates.map(({ aggregate }): Column => {
-      let heap: Column['heap'] = null;
-      if (aggregate === 'max') heap = new TupleHeap((a, b) => compareFacts(b, a));
-      else if (aggregate === 'min' || aggregate === 'choose') heap = new TupleHeap(compareFacts);
-      return { tuples: new Map(), sum: 0, heap };
+      return { tuples: new TupleMultiset(firstOf[aggregate] ?? null), sum: 0 };
     });
     return { plain: row, columns, rows: 0, head: null, isDirty: false };
   }
@@ -132,19 +134,9 @@ export class GroupTable {
 function count(column: Column, part: AggregatePart, sign: number, row: Fact): void {
   const { at, width, aggregate } = part;
   const tuple = row.slice(at, at + width);
-  const key = keyOfTuple(tuple);
-  const existing = column.tuples.get(key);
-  if (existing !== undefined) {
-    existing.times += sign;
-    if (existing.times !== 0) return;
-    column.tuples.delete(key);
-    if (aggregate === 'sum') column.sum = addToSum(column.sum, -addend(existing.tuple));
-    return;
-  }
-  // The changes of a tick arrive in any order, so a deletion may precede its insertion.
-  column.tuples.set(key, { tuple, times: sign });
-  if (aggregate === 'sum') column.sum = addToSum(column.sum, addend(tuple));
-  column.heap?.push(tuple);
+  const added = column.tuples.change(sign, tuple);
+  if (aggregate !== 'sum' || added === 0) return;
+  column.sum = addToSum(column.sum, added === 1 ? addend(tuple) : -addend(tuple));
 }
 
 function valuesOf(column: Column, aggregate: AggregateName): readonly Value[] {
@@ -157,9 +149,7 @@ function valuesOf(column: Column, aggregate: AggregateName): readonly Value[] {
     case 'max':
       return topOf(column);
     case 'collect':
-      return [
-        distinctSorted(Array.from(column.tuples.values(), ({ tuple }) => tupleToValue(tuple))),
-      ];
+      return [distinctSorted(column.tuples.all().map(tupleToValue))];
     case 'choose':
       return [tupleToValue(topOf(column))];
     default:
@@ -167,12 +157,8 @@ function valuesOf(column: Column, aggregate: AggregateName): readonly Value[] {
   }
 }
 
-function topOf(column: Column): Fact {
-  const heap = defined(column.heap, 'an extremum has a heap');
-  const { tuples } = column;
-  const isLive = (tuple: Fact): boolean => tuples.has(keyOfTuple(tuple));
-  const all = (): readonly Fact[] => Array.from(tuples.values(), ({ tuple }) => tuple);
-  return heap.top(isLive, tuples.size, all);
+function topOf({ tuples }: Column): Fact {
+  return defined(tuples.first(), 'a group has a tuple');
 }
 
 function keyOfColumns(row: Fact, columns: readonly number[]): TupleKey {

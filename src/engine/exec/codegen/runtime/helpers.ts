@@ -19,7 +19,7 @@ import {
 import { hashString, hashValue, mix } from './hash.ts';
 import { Tail } from './log-tail.ts';
 import { Multiset } from './multiset.ts';
-import { RunnersUp } from './runners-up.ts';
+import { TupleMultiset } from './tuple-multiset.ts';
 
 interface Chained {
   readonly x: Chained | null;
@@ -104,7 +104,7 @@ export interface Runtime {
   /** Sorts one channel's messages from index `from` on, leaving the other messages in place. */
   readonly inOrder: (sent: Outgoing[], from: number, channel: string) => void;
   readonly distinct: (facts: readonly Fact[]) => readonly Fact[];
-  readonly runnersUp: (first: 'least' | 'greatest') => RunnersUp;
+  readonly runnersUp: (first: 'least' | 'greatest') => TupleMultiset;
   readonly newMultiset: () => Multiset;
   readonly newTail: (width: number) => Tail;
   readonly tooManySteps: () => never;
@@ -211,7 +211,7 @@ export const runtime: Runtime = {
     }
   },
   distinct: (facts) => (facts.length < 2 ? facts : FactSet.of(facts).values()),
-  runnersUp: (first) => new RunnersUp(first),
+  runnersUp: (first) => new TupleMultiset(first),
   newMultiset: () => new Multiset(),
   newTail: (width) => new Tail(width),
   tooManySteps: () => {

@@ -1,12 +1,6 @@
-/** A binary heap of tuples with lazy deletion, and map keys for tuples. */
+/** A binary heap of tuples with lazy deletion, and map keys for columns. */
 import { defined } from '../../../../base/assert.ts';
-import { type Fact, keyOfFact, keyOfValue, type Value } from '../../value.ts';
-
-/** A tuple and its multiplicity. */
-export interface Counted {
-  readonly tuple: Fact;
-  times: number;
-}
+import { type Fact, keyOfValue, type Value } from '../../value.ts';
 
 /** A binary min-heap. Deleted tuples stay in it until they reach the top. */
 export class TupleHeap {
@@ -71,12 +65,6 @@ export class TupleHeap {
 }
 
 export type TupleKey = string | number | boolean;
-
-/** Returns a map key that is injective on tuples of one width. */
-export function keyOfTuple(tuple: Fact): TupleKey {
-  const [first] = tuple;
-  return tuple.length === 1 && first !== undefined ? keyOfColumn(first) : keyOfFact(tuple);
-}
 
 /** Returns a map key that is injective on the values of one column. */
 export function keyOfColumn(value: Value): TupleKey {

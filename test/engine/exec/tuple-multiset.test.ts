@@ -2,11 +2,11 @@
 
 import { expect, test } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import { RunnersUp } from '../../../src/engine/exec/codegen/runtime/runners-up.ts';
+import { TupleMultiset } from '../../../src/engine/exec/codegen/runtime/tuple-multiset.ts';
 
 test('the greatest row follows insertions and deletions of colliding rows (seed 0)', () => {
   const prng = Prng.fromSeed(0);
-  const rows = new RunnersUp('greatest');
+  const rows = new TupleMultiset('greatest');
   const times = new Map<number, number>();
   for (let step = 0; step < 2000; step++) {
     // A number is hashed by its low 32 bits, so each hash has six of these.
