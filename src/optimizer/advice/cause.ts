@@ -10,6 +10,7 @@ import type { Checked } from '../../language/syntax/load.ts';
 import { flagNames } from '../../language/syntax/parse/parser.ts';
 import type { Obligation } from '../../proof/smt/obligation.ts';
 import { rateOf } from '../extract/measured-facts.ts';
+import type { Proposal } from '../rewrite/rule.ts';
 import type { Edit } from './edits.ts';
 
 /** The clauses of one process of a plan, as the user wrote them. */
@@ -20,10 +21,11 @@ export interface Subject {
   readonly component: Component;
 }
 
-/** A part of the source text that prevents a rewrite. */
-export interface Cause {
-  /** The rule that has refused. For a cause that the advice has found, the kind of proposal that it prevents. */
-  readonly rule: string;
+/** A part of the source text that prevents a rewrite. Either a rule has refused it, or the advice has found it. */
+export type Cause = Explanation &
+  ({ readonly rule: string } | { readonly prevents: Proposal['kind'] });
+
+interface Explanation {
   readonly span: Span;
   /** One sentence without a full stop. It uses only names of the source text. */
   readonly reason: string;

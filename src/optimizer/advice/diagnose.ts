@@ -70,7 +70,7 @@ function causesAsWritten({ checked, profile }: DiagnosisInput, name: string): re
   if (!role || !added) return [];
   const component = { program, role, clauses: role.clauses };
   const subject = { checked: { ...checked, program, spans }, profile, component };
-  return [...keyConflicts(subject, 'all'), { rule: 'partition', ...added }];
+  return [...keyConflicts(subject, 'all'), { prevents: 'partition', ...added }];
 }
 
 function addedObstacle(checked: Checked | Designed, role: Role): Omit<Cause, 'rule'> | null {
@@ -115,14 +115,14 @@ function lastResort({ checked, component: { role } }: Subject, { view }: Leaf): 
   const reason = view.component.clauses.every(({ id }) => written.has(id))
     ? `the clauses of \`${role.name}\` have a key, but no enabled rule used it within the search limits`
     : `this part of \`${role.name}\` exchanges messages with another part, in a protocol that an earlier rewrite added and no rule partitions`;
-  return { rule: 'partition', span: roleSpan(checked, role), reason };
+  return { prevents: 'partition', span: roleSpan(checked, role), reason };
 }
 
 function partitionCauses(input: DiagnosisInput, subject: Subject, leaf: Leaf): readonly Cause[] {
   const { role } = subject.component;
   if (role.parts !== null) {
     const reason = `\`${role.name}\` declares its own partitions, and rewrites leave their number alone`;
-    return [{ rule: 'partition', span: roleSpan(input.checked, role), reason }];
+    return [{ prevents: 'partition', span: roleSpan(input.checked, role), reason }];
   }
   const conflicts = keyConflicts(subject, 'busy');
   const flags = flagCauses(input, subject, leaf);
@@ -150,7 +150,7 @@ function timerCauses(subject: Subject): readonly Cause[] {
     if (clause === undefined) return [];
     const firing = atomsOf(clause).find(({ relation }) => relation === name) ?? clause;
     return {
-      rule: 'partition',
+      prevents: 'partition',
       span: spanIn(subject, clause, firing),
       reason: `the timer \`${name}\` acts on all keys at once, but partitions have no common clock`,
       edit: delayEdit(component.role.name, name, kept),
@@ -164,7 +164,7 @@ function initialCauses({ checked, component }: Subject): readonly Cause[] {
   if (fact === undefined) return [];
   const span = checked.spans.node(fact) ?? roleSpan(checked, component.role);
   const reason = `every partition would start with its own copy of this \`${fact.relation}\` fact`;
-  return [{ rule: 'partition', span, reason }];
+  return [{ prevents: 'partition', span, reason }];
 }
 
 /** Locates the durable relations that the search refused to move to another process. */
@@ -224,7 +224,7 @@ function clientCauses({ program, spans }: Checked, { view, load }: Leaf): readon
   const span = channel === undefined ? undefined : spans.channel(channel);
   if (span === undefined) return [];
   const reason = `clients send \`${channel}\` to one address, so one process receives all of it`;
-  return [{ rule: 'partition', span, reason }];
+  return [{ prevents: 'partition', span, reason }];
 }
 
 /** Falls back on a condition that has no explanation of its own here, in the rule's words. */

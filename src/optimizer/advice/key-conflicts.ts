@@ -89,7 +89,7 @@ function globalOperator(subject: Subject, clause: Clause): readonly Conflict[] {
   const { head } = clause;
   const name = quoted(subject, head.relation);
   const conflict = (kind: Conflict['kind'], reason: string): readonly Conflict[] => [
-    { kind, clause, cause: { rule: 'partition', span: spanIn(subject, clause, head), reason } },
+    { kind, clause, cause: { prevents: 'partition', span: spanIn(subject, clause, head), reason } },
   ];
   if (head.args.some(({ kind }) => kind === 'index')) {
     return conflict('numbering', `${name} numbers its facts in one sequence, across all keys`);
@@ -143,7 +143,12 @@ function conflictIn(
     pair: readonly Side[],
   ) => {
     const span = spanIn(subject, clause, node);
-    const cause = { rule: 'partition', span, reason, ...exampleOf(subject, clause, pair) };
+    const cause: Cause = {
+      prevents: 'partition',
+      span,
+      reason,
+      ...exampleOf(subject, clause, pair),
+    };
     return [{ kind, clause, cause }];
   };
 

@@ -84,7 +84,7 @@ function onlyLink(subject: Subject, name: string, halves: Halves): Cause {
   const clause = users[0] ?? at(component.clauses.filter(uses), 0);
   const atom = atomsOf(clause).find(({ relation }) => relation === name);
   return {
-    rule: 'decouple',
+    prevents: 'decouple',
     span: spanIn(subject, clause, atom ?? clause.head),
     reason: `the clauses that send ${first} and those that send ${second} share the ${kind} ${quoted(subject, name)}`,
     ...(kind === 'timer' ? { edit: ownTimerEdit(component.role.name, name, users) } : {}),
@@ -110,12 +110,12 @@ function meetingOfInputs(subject: Subject): readonly Cause[] {
   if (nearest !== undefined) {
     const { clause, other } = nearest;
     const reason = `${quoted(subject, clause.head.relation)} depends on both \`${main}\` and \`${other}\`, so one process must receive both`;
-    return [{ rule: 'decouple', span: spanIn(subject, clause, clause.head), reason }];
+    return [{ prevents: 'decouple', span: spanIn(subject, clause, clause.head), reason }];
   }
   const clause = at(readersOf(component).get(main) ?? [], 0);
   const atom = atomsOf(clause).find(({ relation }) => relation === main) ?? clause;
   const reason = `no independent work runs beside the handling of \`${main}\`, so there is no second half`;
-  return [{ rule: 'decouple', span: spanIn(subject, clause, atom), reason }];
+  return [{ prevents: 'decouple', span: spanIn(subject, clause, atom), reason }];
 }
 
 /**

@@ -102,7 +102,10 @@ export interface CostModel {
    * gain within the tolerance.
    */
   readonly tolerance: number;
-  /** True if a machine cap that the user sets overrides the tolerance, as in published studies. */
+  /**
+   * True if plans use machines as published studies do. A cap that the user sets then overrides the
+   * tolerance, and each part of a cut role has a machine.
+   */
   readonly spendsWholeCap: boolean;
   /** For each group of figures, its source and how it was measured or fitted. */
   readonly provenance: Readonly<Record<string, string>>;

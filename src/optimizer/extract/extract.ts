@@ -101,10 +101,7 @@ export function* extractPlan(
   const isAtPeak = request.model.load?.clients === undefined;
   const { points, complete } = isAtPeak
     ? yield* paretoFrontTimeSliced(periodSweep, FRONT_FACTOR * machinesMax, machinesMax)
-    : yield* loadedCandidates(
-        [...new Set([...tables.map(withoutRefinements), ...tables])],
-        machinesMax,
-      );
+    : yield* loadedCandidates([...new Set([...plainTables(tables), ...tables])], machinesMax);
   const kept = request.latencyMs === undefined ? baseline.period : Infinity;
   const periodMax = request.target === null ? kept : PICOSECONDS_PER_SECOND / request.target;
   const problem = { tables, request, machinesMax, periodMax, periodSweep, front: points };
@@ -236,7 +233,7 @@ function refinedOnlyForGain(
   const { request, machinesMax, front } = problem;
   const best = chooseFrom(problem);
   if (best === null || !isRefined(best)) return best;
-  const tables = problem.tables.filter(({ inOrder }) => !inOrder).map(withoutRefinements);
+  const tables = plainTables(problem.tables);
   const plain = chooseFrom({
     ...problem,
     tables,
@@ -247,6 +244,11 @@ function refinedOnlyForGain(
   const shortest = Math.min(...fitting.map(loadedPeriodOf));
   const margin = 1 + toleranceOf(request.model, request.machinesMax);
   return plain !== null && loadedPeriodOf(plain) <= shortest * margin ? plain : best;
+}
+
+/** Only partitions reorder messages, so a table that pays for that has no plain plan of its own. */
+function plainTables(tables: readonly PlanTable[]): readonly PlanTable[] {
+  return tables.filter(({ inOrder }) => !inOrder).map(withoutRefinements);
 }
 
 function chooseUnderLoad({ front, machinesMax, request }: Problem): PlanForest | null {

@@ -6,10 +6,10 @@ import { roleNamed } from '../../language/ir/schema.ts';
 import { nameComponents } from '../../language/plan/component-names.ts';
 import { roleSize } from '../../language/plan/describe.ts';
 import type { NodeCost, PlacedNode, RoleSize } from '../../language/plan/machines.ts';
-import { leavesOfTree, type PlacedLeaf, type PlanForest } from './cheapest-plan.ts';
+import { leavesOfTree, type PlacedLeaf, type PlanForest, type PlanTree } from './cheapest-plan.ts';
 import type { CostModel } from './cost-model.ts';
 import { placeForest } from './place.ts';
-import type { Leaf } from './plan-table.ts';
+import type { Leaf, PlanTable, RoleTable } from './plan-table.ts';
 
 /** A role of a lowered plan. All times are picoseconds per command. */
 export interface RoleCost extends RoleSize {
@@ -29,32 +29,40 @@ export interface RoleCost extends RoleSize {
 /** Returns the costs of a plan's components, by the names of the roles that they become. */
 export function roleCosts(forest: PlanForest): ReadonlyMap<string, RoleCost> {
   const { table, trees } = forest;
-  const { base } = table.searched;
-  const costs = trees.flatMap((tree, index) => {
-    const { role, followerShare = 1, checkpointTime = 0 } = at(table.roles, index);
-    const size = roleSize(
-      base,
-      defined(roleNamed(base, role), 'a table has the roles of its program'),
-    );
-    const instancesOf = ({ leaf, processes }: PlacedLeaf): number =>
-      leaf.partitioning === null ? size.instances : processes;
-    const leaves = leavesOfTree(tree);
-    const uncut = { role, nodes: sum(leaves.map(instancesOf)) };
-    return leaves.map((placed) => ({
-      ...size,
-      instances: instancesOf(placed),
-      period: placed.period,
-      network: Math.min(placed.period, networkTime(placed.leaf, table.model)),
-      checkpoints: placed.leaf.load.work.record > 0 ? (1e6 * checkpointTime) / placed.processes : 0,
-      followerShare,
-      uncut,
-      neighbours: neighboursOf(placed.leaf),
-    }));
-  });
+  const costs = trees.flatMap((tree, index) => componentCosts(table, at(table.roles, index), tree));
+  // The ideal plans of a bound have no cuts, and no placement to take names from.
   const names = trees.some(({ kind }) => kind === 'cut')
-    ? nameComponents(base, placeForest(table, forest).placement)
+    ? nameComponents(table.searched.base, placeForest(table, forest).placement)
     : costs.map(({ name }) => name);
   return new Map(names.map((name, index) => [name, { ...at(costs, index), name }]));
+}
+
+/** Returns the costs of the components of one role, which all still have its name. */
+function componentCosts(
+  { searched: { base }, model }: PlanTable,
+  { role, followerShare = 1, checkpointTime = 0 }: RoleTable,
+  tree: PlanTree,
+): readonly RoleCost[] {
+  const declared = defined(roleNamed(base, role), 'a table has the roles of its program');
+  const size = roleSize(base, declared);
+  const instancesOf = ({ leaf, processes }: PlacedLeaf): number =>
+    leaf.partitioning === null ? size.instances : processes;
+  const leaves = leavesOfTree(tree);
+  const uncut = { role, nodes: sum(leaves.map(instancesOf)) };
+  return leaves.map((placed) => {
+    const { leaf, period, processes } = placed;
+    const writesToDisk = leaf.load.work.record > 0;
+    return {
+      ...size,
+      instances: instancesOf(placed),
+      period,
+      network: Math.min(period, networkTime(leaf, model)),
+      checkpoints: writesToDisk ? (1e6 * checkpointTime) / processes : 0,
+      followerShare,
+      uncut,
+      neighbours: neighboursOf(leaf),
+    };
+  });
 }
 
 /** Returns the function that prices a node on a host. */

@@ -51,15 +51,8 @@ export function cheapestOfEach(
 
 type PlanByPeriod = (period: number) => PlanForest | null;
 
-const cheapestApartOf = memoized((table: PlanTable) =>
-  cachedByPeriod((period) => {
-    const forest = fewestNodes(table, period);
-    return forest !== null && forest.period <= period ? forest : null;
-  }),
-);
-
 /** The cheapest plan for a period is also the cheapest for any shorter one that it meets. */
-function cachedByPeriod(cheapest: PlanByPeriod): PlanByPeriod {
+const cheapestApartOf = memoized((table: PlanTable): PlanByPeriod => {
   const known: { readonly forest: PlanForest; readonly periodMax: number }[] = [];
   let tooShort = -1;
   return (period) => {
@@ -68,12 +61,15 @@ function cachedByPeriod(cheapest: PlanByPeriod): PlanByPeriod {
       ({ forest, periodMax }) => forest.period <= period && period <= periodMax,
     );
     if (entry !== undefined) return entry.forest;
-    const forest = cheapest(period);
-    if (forest === null) tooShort = period;
-    else known.push({ forest, periodMax: period });
+    const forest = fewestNodes(table, period);
+    if (forest === null || forest.period > period) {
+      tooShort = period;
+      return null;
+    }
+    known.push({ forest, periodMax: period });
     return forest;
   };
-}
+});
 
 /** The cheapest plan at each breakpoint, computed lazily and cached. */
 export interface Sweep {

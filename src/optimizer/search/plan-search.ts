@@ -323,7 +323,6 @@ function sharingOf(
   const hasLog = isReplicated(written);
   const needed = () => placeOnMachines(describeRoles(program), sharedOn).length;
   if (hasLog ? !sharesHosts : needed() <= (sharedOn.machines ?? Infinity)) return {};
-  // Published studies give each part of a cut role a machine.
   const packsCuts = hasLog && !model.spendsWholeCap;
   if (index > 0) return packsCuts ? { sharedOn, packsOnly: 'refined' } : {};
   return packsCuts ? { sharedOn } : { sharedOn, packsOnly: 'plain' };
