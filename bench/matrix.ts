@@ -14,6 +14,7 @@ import { fileURLToPath } from 'node:url';
 import { defined, invariant } from '../src/base/assert.ts';
 import type { PlanDocument } from '../src/language/plan/document.ts';
 import type { BenchDocument } from '../src/service/measure/bench-document.ts';
+import { EXIT } from '../src/tools/cli/exit-status.ts';
 import { currentCommit } from './commit.ts';
 import { type MatrixRun, matrixFile } from './results/data.ts';
 import { type Cell, cells, nextSide } from './results/matrix.ts';
@@ -38,11 +39,22 @@ function findRival(chosen: PlanDocument, folder: string, args: readonly string[]
   const bestThroughput = (): number => best?.plan.predicted.throughput ?? 0;
   for (const { name, throughput } of chosen.alternatives ?? []) {
     if (throughput <= bestThroughput()) break;
-    const rival = runOptimize<PlanDocument>(folder, ...args, '--alternative', name);
+    const rival = planOfShape(name, folder, args);
+    if (rival === null) continue;
     const isFaster = rival.plan.predicted.throughput > bestThroughput();
     if (isFaster && rival.shape !== chosen.shape) best = rival;
   }
   return defined(best, 'the plan has an alternative');
+}
+
+/** Returns null if no plan of the shape fits the machine limit. A bound does not promise one. */
+function planOfShape(name: string, folder: string, args: readonly string[]): PlanDocument | null {
+  try {
+    return runOptimize<PlanDocument>(folder, ...args, '--alternative', name);
+  } catch (thrown) {
+    if (thrown instanceof Error && 'status' in thrown && thrown.status === EXIT.no) return null;
+    throw thrown;
+  }
 }
 
 function measure(cell: Cell, commit: string, folder: string): void {
