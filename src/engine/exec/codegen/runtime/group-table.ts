@@ -10,8 +10,8 @@ import type { AggregateName } from '../../../../language/ir/clause.ts';
 import { addend, type HeadPart, tupleToValue } from '../../aggregate.ts';
 import { addToSum, exact, type Sum } from '../../arithmetic.ts';
 import type { FaultHandler } from '../../fault.ts';
-import { compareFacts, distinctSorted, type Fact, keyOfValue, type Value } from '../../value.ts';
-import { keyOfColumn, type TupleKey } from './tuple-heap.ts';
+import { compareFacts, distinctSorted, type Fact, type Value } from '../../value.ts';
+import { hashOfTuple, type TupleEntry, TupleMap } from './tuple-map.ts';
 import { TupleMultiset } from './tuple-multiset.ts';
 
 /** Receives a head fact that is deleted (-1) or inserted (1). */
@@ -23,8 +23,8 @@ interface Column {
   sum: Sum;
 }
 
-interface Group {
-  readonly plain: Fact;
+/** Its `tuple` has the plain columns of the head. */
+interface Group extends TupleEntry<Group> {
   readonly columns: readonly Column[];
   rows: number;
   head: Fact | null;
@@ -45,7 +45,7 @@ export class GroupTable {
   readonly #aggregates: readonly AggregatePart[];
   readonly #plain: readonly number[];
   readonly #onFault: FaultHandler;
-  readonly #groups = new Map<TupleKey, Group>();
+  readonly #groups = new TupleMap<Group>();
   #dirty: Group[] = [];
 
   constructor(parts: readonly HeadPart[], onFault: FaultHandler) {
@@ -58,7 +58,7 @@ export class GroupTable {
   /** The number of stored entries: one per aggregate of each group, plus its distinct tuples. */
   get size(): number {
     let size = 0;
-    for (const { columns } of this.#groups.values()) {
+    for (const { columns } of this.#groups.entries()) {
       for (const { tuples } of columns) size += 1 + tuples.size;
     }
     return size;
@@ -70,12 +70,9 @@ export class GroupTable {
 
   /** Inserts (`sign` 1) or deletes (-1) a raw row. */
   change(sign: number, row: Fact): void {
-    const key = keyOfColumns(row, this.#plain);
-    let group = this.#groups.get(key);
-    if (group === undefined) {
-      group = this.#newGroup(row);
-      this.#groups.set(key, group);
-    }
+    const tuple = this.#plain.map((column) => row[column] as Value);
+    const hash = hashOfTuple(tuple);
+    const group = this.#groups.find(tuple, hash) ?? this.#addGroup(tuple, hash);
     if (!group.isDirty) {
       group.isDirty = true;
       this.#dirty.push(group);
@@ -94,7 +91,7 @@ export class GroupTable {
       group.isDirty = false;
       const old = group.head;
       const head = group.rows === 0 ? null : this.#headOf(group);
-      if (group.rows === 0) this.#groups.delete(keyOfColumns(group.plain, this.#plain));
+      if (group.rows === 0) this.#groups.remove(group);
       if (old !== null && head !== null && compareFacts(old, head) === 0) continue;
       group.head = head;
       if (old !== null) emit(-1, old);
@@ -107,20 +104,23 @@ export class GroupTable {
     this.#dirty = [];
   }
 
-  #newGroup(row: Fact): Group {
+  #addGroup(tuple: Fact, hash: number): Group {
     const columns = this.#aggregates.map(({ aggregate }): Column => {
       return { tuples: new TupleMultiset(firstOf[aggregate] ?? null), sum: 0 };
     });
-    return { plain: row, columns, rows: 0, head: null, isDirty: false };
+    const group = { tuple, hash, next: undefined, columns, rows: 0, head: null, isDirty: false };
+    this.#groups.add(group);
+    return group;
   }
 
   /** Returns the head fact of a group, or null if its fault is skipped. */
   #headOf(group: Group): Fact | null {
     const head: Value[] = [];
     let next = 0;
+    let nextPlain = 0;
     try {
       for (const part of this.#parts) {
-        if (part.kind !== 'aggregate') head.push(group.plain[part.at] as Value);
+        if (part.kind !== 'aggregate') head.push(group.tuple[nextPlain++] as Value);
         else head.push(...valuesOf(defined(group.columns[next++], 'a column'), part.aggregate));
       }
     } catch (thrown) {
@@ -159,12 +159,4 @@ function valuesOf(column: Column, aggregate: AggregateName): readonly Value[] {
 
 function topOf({ tuples }: Column): Fact {
   return defined(tuples.first(), 'a group has a tuple');
-}
-
-function keyOfColumns(row: Fact, columns: readonly number[]): TupleKey {
-  const [first] = columns;
-  if (columns.length === 1) return keyOfColumn(row[first ?? 0] as Value);
-  let key = '';
-  for (const column of columns) key += `${keyOfValue(row[column] as Value)},`;
-  return key;
 }

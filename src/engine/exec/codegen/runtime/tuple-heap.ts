@@ -1,6 +1,6 @@
-/** A binary heap of tuples with lazy deletion, and map keys for columns. */
+/** A binary heap of tuples with lazy deletion. */
 import { defined } from '../../../../base/assert.ts';
-import { type Fact, keyOfValue, type Value } from '../../value.ts';
+import type { Fact } from '../../value.ts';
 
 /** A binary min-heap. Deleted tuples stay in it until they reach the top. */
 export class TupleHeap {
@@ -62,11 +62,4 @@ export class TupleHeap {
     }
     items[at] = last;
   }
-}
-
-export type TupleKey = string | number | boolean;
-
-/** Returns a map key that is injective on the values of one column. */
-export function keyOfColumn(value: Value): TupleKey {
-  return typeof value === 'object' ? keyOfValue(value) : value;
 }

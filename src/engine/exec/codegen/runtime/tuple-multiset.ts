@@ -1,17 +1,12 @@
-/**
- * The rows of an aggregate's group. It chains them by the hash that the tables of relations use.
- */
+/** The rows of an aggregate's group. */
 
 import { defined } from '../../../../base/assert.ts';
 import { compareFacts, type Fact } from '../../value.ts';
-import { hashValue } from './hash.ts';
 import { TupleHeap } from './tuple-heap.ts';
+import { hashOfTuple, type TupleEntry, TupleMap } from './tuple-map.ts';
 
-/** A tuple in the chain of its hash. A hash costs far less than a string that identifies a record. */
-interface Entry {
-  readonly tuple: Fact;
+interface Row extends TupleEntry<Row> {
   times: number;
-  next: Entry | undefined;
 }
 
 const orders = { least: compareFacts, greatest: (a: Fact, b: Fact) => compareFacts(b, a) };
@@ -20,7 +15,7 @@ const orders = { least: compareFacts, greatest: (a: Fact, b: Fact) => compareFac
 export class TupleMultiset {
   /** The number of distinct tuples. */
   size = 0;
-  readonly #chains = new Map<number, Entry>();
+  readonly #rows = new TupleMap<Row>();
   readonly #heap: TupleHeap | null;
 
   constructor(first: 'least' | 'greatest' | null) {
@@ -32,63 +27,41 @@ export class TupleMultiset {
    * insertion within a tick.
    */
   change(sign: number, tuple: Fact): -1 | 0 | 1 {
-    const hash = hashOf(tuple);
-    const existing = this.#find(hash, tuple);
+    const hash = hashOfTuple(tuple);
+    const existing = this.#rows.find(tuple, hash);
     if (existing === undefined) {
-      this.#chains.set(hash, { tuple, times: sign, next: this.#chains.get(hash) });
+      this.#rows.add({ tuple, hash, next: undefined, times: sign });
       this.#heap?.push(tuple);
       this.size += 1;
       return 1;
     }
     existing.times += sign;
     if (existing.times !== 0) return 0;
-    this.#remove(hash, existing);
+    this.#remove(existing);
     return -1;
   }
 
   /** Returns the best tuple, or null if there is none. Call it after all changes of the tick. */
   first(): Fact | null {
     if (this.size === 0) return null;
-    const isLive = (tuple: Fact): boolean => this.#find(hashOf(tuple), tuple) !== undefined;
+    const isLive = (tuple: Fact): boolean => this.#rows.find(tuple) !== undefined;
     return defined(this.#heap, 'an extremum has a heap').top(isLive, this.size, () => this.all());
   }
 
   /** Removes the tuple and returns its multiplicity. */
   take(tuple: Fact): number {
-    const hash = hashOf(tuple);
-    const entry = defined(this.#find(hash, tuple), 'a stored tuple');
-    this.#remove(hash, entry);
-    return entry.times;
+    const row = defined(this.#rows.find(tuple), 'a stored tuple');
+    this.#remove(row);
+    return row.times;
   }
 
   /** Returns the distinct tuples, in no particular order. */
   all(): readonly Fact[] {
-    const tuples: Fact[] = [];
-    for (const first of this.#chains.values()) {
-      for (let entry: Entry | undefined = first; entry; entry = entry.next)
-        tuples.push(entry.tuple);
-    }
-    return tuples;
+    return this.#rows.entries().map(({ tuple }) => tuple);
   }
 
-  #find(hash: number, tuple: Fact): Entry | undefined {
-    let entry = this.#chains.get(hash);
-    while (entry !== undefined && compareFacts(entry.tuple, tuple) !== 0) entry = entry.next;
-    return entry;
-  }
-
-  #remove(hash: number, entry: Entry): void {
-    let before = defined(this.#chains.get(hash), 'an entry is in its chain');
+  #remove(row: Row): void {
+    this.#rows.remove(row);
     this.size -= 1;
-    if (before !== entry) {
-      while (before.next !== entry) before = defined(before.next, 'an entry is in its chain');
-      before.next = entry.next;
-    } else if (entry.next === undefined) this.#chains.delete(hash);
-    else this.#chains.set(hash, entry.next);
   }
-}
-
-/** Keeps 30 bits, so that the map's key is a small integer and needs no allocation. */
-function hashOf(tuple: Fact): number {
-  return hashValue(tuple) >> 2;
 }
