@@ -43,6 +43,16 @@ test.each(['proxies', 'batched', ''])('voting has no alternative `%s`', async (a
   expect(result).toMatchObject({ kind: 'err', error: [{ code: 'CM0009' }] });
 });
 
+test('every shape that is listed for Raft selects a plan', soak, async () => {
+  const raft = shippedSource('raft');
+  const { alternatives = [] } = (await optimized(raft)).document;
+  const bounds = alternatives.filter(({ deployment }) => deployment === undefined);
+  expect(bounds.map(({ name }) => name)).toContain('batched+groups+cuts+partitions');
+  for (const { name } of bounds) {
+    expect((await optimized(raft, { alternative: name })).reached, name).toBe(true);
+  }
+});
+
 test('batches and cuts compose, and their standbys share hosts', soak, async () => {
   const { source } = loadService('journal');
   const uncut = (await optimized(source, { alternative: 'batched' })).document.plan.predicted;

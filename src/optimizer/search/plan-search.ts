@@ -44,7 +44,7 @@ import {
 } from './expansions.ts';
 import { sampleReplicaCounts } from './replica-counts.ts';
 import { type OptimizeRequest, report } from './request.ts';
-import { isKnownWord, noSuchShape, tablesOfShape, wordsOf } from './shapes.ts';
+import { isKnownWord, isRefinementKind, noSuchShape, tablesOfShape, wordsOf } from './shapes.ts';
 
 /** A branch with the costs of its plans. Expensive routes and reordered messages add tables. */
 export interface CostedBranch extends Branch {
@@ -278,7 +278,6 @@ export class PlanSearch {
     exclusions: Exclusions,
   ): Promise<Result<Found, readonly Diagnostic[]>> {
     const { request } = this;
-    const { original } = this.expansions;
     report(request, 'extract', `the plan for ${request.objective}`);
     const branches: CostedBranch[] = [];
     for (const branch of expansions.flatMap((each) => this.#branches.get(each) ?? [])) {
@@ -288,17 +287,38 @@ export class PlanSearch {
       const ideal = this.#saturated.has(expansion) ? null : idealTable(at(tables, 0), expansion);
       branches.push({ ...branch, usable, tables, ideal });
     }
-    const { alternative, model } = request;
-    const tables = branches.flatMap((branch) =>
-      alternative === undefined ? branch.tables : tablesOfShape(branch, wordsOf(alternative)),
-    );
-    if (tables.length === 0) return err([noSuchShape(request)]);
-    // An alternative is shown at its best, however small the gain of its last machine.
-    const exact =
-      alternative === undefined ? request : { ...request, model: { ...model, tolerance: 0 } };
-    const extraction = extractFitting(tables, original, exact, this.cluster);
-    const extracted = await runTimeSliced(extraction, request.signal);
+    const extracted = await (request.alternative === undefined
+      ? this.#extractFrom(
+          branches.flatMap(({ tables }) => tables),
+          request,
+        )
+      : this.#extractShape(branches, wordsOf(request.alternative)));
+    if (extracted === null) return err([noSuchShape(request)]);
     return ok({ extracted, chosen: branchOf(extracted.forest, branches), branches });
+  }
+
+  /** A bound is listed even if no refined plan fits the machines. Its name then selects the uncut design. */
+  async #extractShape(
+    branches: readonly CostedBranch[],
+    words: readonly string[],
+  ): Promise<Extracted | null> {
+    // An alternative is shown at its best, however small the gain of its last machine.
+    const exact = { ...this.request, model: { ...this.request.model, tolerance: 0 } };
+    const tables = branches.flatMap((branch) => tablesOfShape(branch, words));
+    const extracted = await this.#extractFrom(tables, exact);
+    if (extracted?.reached !== false || !words.some(isRefinementKind)) return extracted;
+    const unrefined = words.filter((word) => !isRefinementKind(word));
+    const uncut = await this.#extractShape(branches, unrefined);
+    return uncut?.reached ? uncut : extracted;
+  }
+
+  async #extractFrom(
+    tables: readonly PlanTable[],
+    request: OptimizeRequest,
+  ): Promise<Extracted | null> {
+    if (tables.length === 0) return null;
+    const extraction = extractFitting(tables, this.expansions.original, request, this.cluster);
+    return runTimeSliced(extraction, request.signal);
   }
 }
 

@@ -19,6 +19,10 @@ import type { OptimizeRequest } from './request.ts';
 /** The words for the kinds of refinement. */
 export const refinementKinds = ['cuts', 'partitions'] as const;
 
+export function isRefinementKind(word: string): boolean {
+  return refinementKinds.some((kind) => kind === word);
+}
+
 export function shapeName(words: readonly string[]): string {
   return words.join('+') || 'direct';
 }
@@ -57,8 +61,7 @@ export function tablesOfShape(
   words: readonly string[],
 ): readonly PlanTable[] {
   const kinds = words.filter((word) => !labels.includes(word));
-  const isRefinement = (word: string) => refinementKinds.some((kind) => kind === word);
-  if (!labels.every((each) => words.includes(each)) || !kinds.every(isRefinement)) return [];
+  if (!labels.every((each) => words.includes(each)) || !kinds.every(isRefinementKind)) return [];
   if (kinds.length > 0) {
     // A packed plan without refinements would hide the shape.
     return tables.map((table) => packingOnlyRefined(restricted(table, kinds)));
