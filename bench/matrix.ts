@@ -14,10 +14,10 @@ import { fileURLToPath } from 'node:url';
 import { defined, invariant } from '../src/base/assert.ts';
 import type { PlanDocument } from '../src/language/plan/document.ts';
 import type { BenchDocument } from '../src/service/measure/bench-document.ts';
-import { EXIT } from '../src/tools/cli/exit-status.ts';
 import { currentCommit } from './commit.ts';
 import { type MatrixRun, matrixFile } from './results/data.ts';
-import { type Cell, cells, nextSide } from './results/matrix.ts';
+import { type Cell, cells } from './results/matrix.ts';
+import { nextSide } from './results/matrix-runs.ts';
 import { inEmptyFolder, runOptimize } from './run-optimize.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -39,22 +39,11 @@ function findRival(chosen: PlanDocument, folder: string, args: readonly string[]
   const bestThroughput = (): number => best?.plan.predicted.throughput ?? 0;
   for (const { name, throughput } of chosen.alternatives ?? []) {
     if (throughput <= bestThroughput()) break;
-    const rival = planOfShape(name, folder, args);
-    if (rival === null) continue;
+    const rival = runOptimize<PlanDocument>(folder, ...args, '--alternative', name);
     const isFaster = rival.plan.predicted.throughput > bestThroughput();
     if (isFaster && rival.shape !== chosen.shape) best = rival;
   }
   return defined(best, 'the plan has an alternative');
-}
-
-/** Returns null if no plan of the shape fits the machine limit. A bound does not promise one. */
-function planOfShape(name: string, folder: string, args: readonly string[]): PlanDocument | null {
-  try {
-    return runOptimize<PlanDocument>(folder, ...args, '--alternative', name);
-  } catch (thrown) {
-    if (thrown instanceof Error && 'status' in thrown && thrown.status === EXIT.no) return null;
-    throw thrown;
-  }
 }
 
 function measure(cell: Cell, commit: string, folder: string): void {
@@ -74,6 +63,7 @@ function measure(cell: Cell, commit: string, folder: string): void {
       side,
       shape: defined(plan.shape, 'a new plan has a shape'),
       machines: plan.plan.machines,
+      originalMachines: plan.original.machines,
       predicted: ratio.predicted,
       ratio: ratio.capacity,
       ...(ratio.interval && { interval: ratio.interval }),

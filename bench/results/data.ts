@@ -46,6 +46,8 @@ export interface MatrixRun extends Run {
   readonly side: 'chosen' | 'rival';
   readonly shape: string;
   readonly machines: number;
+  /** The oldest runs lack it. */
+  readonly originalMachines?: number;
   readonly predicted: number;
 }
 

@@ -3,7 +3,7 @@
 import { at, defined } from '../../src/base/assert.ts';
 import { median } from '../../src/service/measure/statistics.ts';
 import { table, times } from '../markdown-table.ts';
-import { type Series, seriesFile } from './data.ts';
+import { matrixFile, type Series, seriesFile } from './data.ts';
 
 /** The shipped protocols whose default plan differs from the original. */
 export const defaultPlans: readonly string[] = [
@@ -41,7 +41,23 @@ export interface Gain extends Required<Omit<Series, 'groups'>> {
   readonly max: number;
 }
 
-export function latestGain(command: string, recorded: readonly Series[] = seriesFile.read()): Gain {
+/** The first cell of the matrix measures the default plan of Paxos, so it has that plan's latest series. */
+function allSeries(): readonly Series[] {
+  const ofPaxos = matrixFile
+    .read()
+    .filter((run) => run.cell === 'paxos-16' && run.side === 'chosen');
+  const { commit, machines, originalMachines, predicted } = at(ofPaxos, ofPaxos.length - 1);
+  const headline: Series = {
+    command: 'paxos.ir',
+    commit,
+    machines: [defined(originalMachines, 'a recent run has its original'), machines],
+    predicted,
+    runs: ofPaxos.filter((run) => run.commit === commit),
+  };
+  return [...seriesFile.read(), headline];
+}
+
+export function latestGain(command: string, recorded: readonly Series[] = allSeries()): Gain {
   const found = recorded.findLast((series) => series.command === command);
   const series = defined(found, `${command} has been measured`);
   const ratios = series.runs.map(({ ratio }) => ratio);

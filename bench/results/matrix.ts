@@ -72,21 +72,6 @@ function sideOf(runs: readonly MatrixRun[], side: MatrixRun['side']): Side | nul
 
 const errorOf = ({ predicted, median }: Side): number => Math.abs(predicted / median - 1);
 
-/** A cell that exceeds one of these in its first runs gets three runs of both plans. */
-const limits = { regret: 1.3, error: 0.6 };
-
-/** Returns the plan that a cell measures next, or null if it is complete. The plans take turns. */
-export function nextSide(cell: Cell, runs: readonly MatrixRun[]): MatrixRun['side'] | null {
-  const [chosen, rival] = [sideOf(runs, 'chosen'), sideOf(runs, 'rival')];
-  if (chosen === null) return 'chosen';
-  if (rival === null) return 'rival';
-  const [first = 0, ofRival = 0] = [chosen.ratios[0], rival.ratios[0]];
-  const misses =
-    ofRival / first > limits.regret || errorOf({ ...chosen, median: first }) > limits.error;
-  if (misses && rival.ratios.length < Math.min(3, chosen.ratios.length)) return 'rival';
-  return (misses || cell.isHeadline) && chosen.ratios.length < 3 ? 'chosen' : null;
-}
-
 export interface MatrixRow {
   readonly title: string;
   readonly chosen: Side | null;
@@ -110,6 +95,20 @@ function sideCells(side: Side | null): readonly string[] {
   const range = [Math.min(...ratios), Math.max(...ratios)].map((each) => each.toFixed(2)).join('–');
   const basis = ratios.length === 1 ? 'one run' : `${range}, ${ratios.length} runs`;
   return [`\`${shape}\` on ${machines}`, times(predicted), `${times(median)} (${basis})`];
+}
+
+function errorsOf(sides: readonly (Side | null)[]): string {
+  const errors = sides.flatMap((side) => (side === null ? [] : [errorOf(side)]));
+  const percent = (fraction: number): string => `${Math.round(100 * fraction)} %`;
+  return `${percent(median(errors))} in the median, and ${percent(Math.max(...errors))} at worst`;
+}
+
+export function matrixErrors(): string {
+  const rows = matrixRows();
+  return [
+    `The error of the predicted ratio of a chosen plan is ${errorsOf(rows.map(({ chosen }) => chosen))}.`,
+    `With the rivals, it is ${errorsOf(rows.flatMap(({ chosen, rival }) => [chosen, rival]))}.`,
+  ].join('\n');
 }
 
 export function matrixTable(): string {

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { comparisonTable, experimentTable } from './experiments.ts';
 import { gainsTable, paxosSummary } from './gains.ts';
-import { matrixTable } from './matrix.ts';
+import { matrixErrors, matrixTable } from './matrix.ts';
 import { expertsTable, othersTable, publishedTable } from './predictions.ts';
 
 /** A generated part of a document. It stands between `<!-- results:NAME -->` and `<!-- end -->`. */
@@ -18,6 +18,7 @@ export interface Section {
 const tables: Readonly<Record<string, Section['compute']>> = {
   gains: gainsTable,
   matrix: matrixTable,
+  errors: matrixErrors,
   http: () =>
     experimentTable('wrk', [
       'System',

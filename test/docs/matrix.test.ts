@@ -2,7 +2,8 @@
 
 import { expect, test } from 'vitest';
 import type { MatrixRun } from '../../bench/results/data.ts';
-import { cells, matrixRows, nextSide } from '../../bench/results/matrix.ts';
+import { cells, matrixRows } from '../../bench/results/matrix.ts';
+import { nextSide } from '../../bench/results/matrix-runs.ts';
 import { defined } from '../../src/base/assert.ts';
 
 function run(side: MatrixRun['side'], ratio: number, commit = 'new'): MatrixRun {
@@ -23,10 +24,11 @@ function sidesMeasured(name: string, ratios: Readonly<Record<MatrixRun['side'], 
 
 test('a cell gets more runs if it is a headline, or misses a limit', () => {
   const thrice = 'chosen rival chosen rival chosen rival';
-  expect(sidesMeasured('voting', { chosen: 4, rival: 2 })).toBe('chosen rival');
-  expect(sidesMeasured('paxos-16', { chosen: 4, rival: 2 })).toBe('chosen rival chosen chosen');
+  expect(sidesMeasured('voting', { chosen: 4, rival: 3 })).toBe('chosen rival');
+  expect(sidesMeasured('paxos-16', { chosen: 4, rival: 3 })).toBe('chosen rival chosen chosen');
   expect(sidesMeasured('voting', { chosen: 4, rival: 6 })).toBe(thrice);
-  expect(sidesMeasured('voting', { chosen: 2, rival: 1 })).toBe(thrice);
+  expect(sidesMeasured('voting', { chosen: 2.4, rival: 3 })).toBe(thrice);
+  expect(sidesMeasured('voting', { chosen: 4, rival: 2 })).toBe(thrice);
 });
 
 test('a row has all runs of the latest commit, even if an earlier one was better', () => {

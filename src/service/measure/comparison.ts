@@ -65,6 +65,8 @@ const machineUsageMax = 0.92;
 const generatorCoresMax = 0.85;
 /** The warm-up makes commands cheaper, so a rise by this factor is no noise. */
 const slowdownMax = 1.5;
+/** Rounds whose rates rise steadily, and by more than this factor, began before the code was optimized. */
+const speedupMax = 1.3;
 
 const nouns: BothSides<string> = { original: 'the original', optimized: 'the plan' };
 
@@ -151,7 +153,19 @@ function observationsOf(
     const rise = `the CPU time per command of ${name} rose ${slowdown.toFixed(1)}x during the run`;
     notes.push(`${rise}; if its state grows, compare with few --clients and a short --warmup`);
   }
+  if (isWarmingUp(windows)) {
+    notes.push(`${name} was still getting faster during the rounds; use a longer --warmup`);
+  }
   return { obstacles, notes };
+}
+
+/** Compares the halves of the rounds. Noise alone separates halves of three in one run of twenty. */
+function isWarmingUp(windows: readonly WindowMetrics[]): boolean {
+  const rates = windows.map(({ throughput }) => throughput);
+  const half = Math.floor(rates.length / 2);
+  if (half < 3) return false;
+  const [early, late] = [rates.slice(0, half), rates.slice(-half)];
+  return Math.min(...late) > Math.max(...early) && median(late) > speedupMax * median(early);
 }
 
 function cpuPerCommand({ totalCores, throughput }: WindowMetrics): number {

@@ -93,6 +93,16 @@ test('a side whose commands became more expensive is named, and the verdict stan
   expect(compared([100, 100, 100], [40, 40, 40])?.notes).toEqual([]);
 });
 
+test.each([
+  [[110, 200, 280, 300, 330, 460], 1],
+  [[110, 460, 280, 300, 330, 200], 0],
+  [[300, 301, 302, 303, 304, 305], 0],
+])('a plan with the rates %j gets %d notes about its warm-up', (rates, count) => {
+  const note = expect.stringContaining('the plan was still getting faster');
+  const found = compared(Array(rates.length).fill(100), rates);
+  expect(found?.notes).toEqual(Array(count).fill(note));
+});
+
 test('the interval is that of the t distribution on the logarithms', () => {
   const { mean, interval } = estimateRatio([1, Math.E, Math.E ** 2]);
   expect(mean).toBeCloseTo(Math.E);
