@@ -20,6 +20,7 @@ import { partitionCoHashing } from './partition/co-hashing/rule.ts';
 import { partitionDependencies } from './partition/dependencies/rule.ts';
 import { partitionGroups } from './partition/groups/rule.ts';
 import { partitionPartial } from './partition/partial/rule.ts';
+import { partitionRequests } from './partition/requests/rule.ts';
 import { partitionSealing } from './partition/sealing/rule.ts';
 import { readMarkers } from './read/markers/rule.ts';
 import { relay } from './relay/rule.ts';
@@ -48,6 +49,7 @@ export const rules: readonly Rule[] = [
   decoupleAsymmetricPartitioned,
   partitionCoHashing,
   partitionDependencies,
+  partitionRequests,
   partitionPartial,
   partitionSealing,
 ];

@@ -3,12 +3,14 @@
  * the key of each relation; the key analysis proposes it and the solver proves it.
  */
 
+import { memoized } from '../../src/base/memoized.ts';
 import { interfaceOf, namesOf } from '../../src/language/analysis/component.ts';
 import { duplicateInsensitive } from '../../src/language/analysis/delivery.ts';
 import { inferDependencies } from '../../src/language/analysis/dependencies/inference.ts';
 import type { Finding } from '../../src/language/analysis/finding.ts';
 import { messagesFollowKey } from '../../src/language/analysis/partitioning/duplicate-sends.ts';
 import { partitioningPolicies } from '../../src/language/analysis/partitioning/policies.ts';
+import { keyedPart, timerObstacle } from '../../src/language/analysis/partitioning/uniform.ts';
 import { type Clause, readsOf } from '../../src/language/ir/clause.ts';
 import { printKeys } from '../../src/language/ir/partition-key.ts';
 import type { Channel } from '../../src/language/ir/program.ts';
@@ -43,6 +45,24 @@ import { asComponent } from './cut.ts';
 /** Maximum number of partitioning policies proposed per component. */
 export const POLICIES_MAX = 4;
 
+/** Views a component without what each partition can have for itself, such as a resend timer. */
+export const keyedView: (view: ComponentView) => ComponentView = memoized((view) => {
+  const { program, role, clauses } = keyedPart(asComponent(view));
+  if (role === view.role) return view;
+  return { ...view, program, role, component: { ...view.component, clauses } };
+});
+
+/** Applies a condition of a partitioning to the `keyedView` of its component. */
+export function onKeyedPart(condition: Condition): Condition {
+  return {
+    ...condition,
+    holds: (match) => {
+      const site = keyedView(match.site);
+      return condition.holds({ ...match, site, stay: site, move: site });
+    },
+  };
+}
+
 /** Guesses a policy: the first integer column of each referenced name, or else its first column. */
 export function plausiblePolicy(view: ComponentView): Policy {
   const component = asComponent(view);
@@ -63,20 +83,31 @@ export function printPolicy(site: ComponentView, policy: Policy): string {
   return printKeys(policy, (name) => (visible.get(name)?.columns ?? []).map((each) => each.name));
 }
 
-/** Every input of a partitioned component has a key, and its sender can route by that key. */
-export const keyedInputs: Condition = {
+/** The senders of all inputs can route them, and nothing else brings facts into the component. */
+export const routableInputs: Condition = {
   name: 'keyed-inputs',
-  holds: ({ site, proposal }) => {
+  holds: ({ site }) => {
     const [external] = externalInputs(site);
     if (external !== undefined) return no(`clients send \`${external}\` and cannot be redirected`);
     const [timer] = site.role.timers;
-    if (timer !== undefined)
-      return no(
-        `a firing of the timer \`${timer.name}\` has no key: every partition would need it`,
-      );
+    if (timer !== undefined) {
+      const obstacle = timerObstacle(asComponent(site), timer.name);
+      return no(obstacle?.text ?? `a firing of the timer \`${timer.name}\` has no key`);
+    }
     const [fact] = site.role.initial;
     if (fact !== undefined) return no(`the initial fact of \`${fact.relation}\` has no key`);
     if (site.role.parts !== null) return no(`\`${site.role.name}\` is partitioned already`);
+    return yes();
+  },
+};
+
+/** The inputs are routable, and everything that the component reads has a key. */
+export const keyedInputs: Condition = {
+  name: routableInputs.name,
+  holds: (match) => {
+    const { site, proposal } = match;
+    const routable = routableInputs.holds(match);
+    if (routable.kind === 'no') return routable;
     const policy = proposal.kind === 'partition' ? proposal.policy : {};
     const missing = interfaceOf(asComponent(site)).references.find(
       (name) => policy[name] === undefined,
@@ -173,11 +204,11 @@ export function partitionWitness({ proposal }: Match): Argument {
 /** Proposes the policies by plain columns that the key analysis finds. */
 function* columnPartitionings(site: Site): Iterable<Proposal> {
   const limits = { policiesMax: POLICIES_MAX, stepsMax: 20_000 };
-  const component = asComponent(site.view);
-  const found = partitioningPolicies(component, undefined, limits).policies;
+  const view = keyedView(site.view);
+  const found = partitioningPolicies(asComponent(view), undefined, limits).policies;
   // If there is none, propose a plausible policy anyway. Its refutation shows the user two facts
   // that must meet but would be on different partitions.
-  const proposed = found.length > 0 ? found : [plausiblePolicy(site.view)];
+  const proposed = found.length > 0 ? found : [plausiblePolicy(view)];
   for (const policy of proposed) {
     const text = printPolicy(site.view, policy);
     yield { kind: 'partition', policy, summary: `partitions its facts by ${text}` };
@@ -187,6 +218,12 @@ function* columnPartitionings(site: Site): Iterable<Proposal> {
 /** Partitioning by plain columns. `partition/co-hashing` explains its conditions. */
 export const byColumns: Pick<RefinementRule, 'choose' | 'where' | 'witness'> = {
   choose: columnPartitionings,
-  where: [keyedInputs, keepsOrder, ownMessagesStay, messagesCarryKey, coHashLemma],
+  where: [
+    onKeyedPart(keyedInputs),
+    keepsOrder,
+    ownMessagesStay,
+    onKeyedPart(messagesCarryKey),
+    onKeyedPart(coHashLemma),
+  ],
   witness: partitionWitness,
 };

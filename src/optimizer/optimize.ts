@@ -35,6 +35,8 @@ import type { ServiceSpace } from './rewrite/services.ts';
 import { alternativesOf } from './search/alternatives.ts';
 import { assumedBy, bestCheckedPlan, type CheckedPlan } from './search/certified.ts';
 import { type Found, PlanSearch } from './search/plan-search.ts';
+import { maximizesThroughput } from '../language/plan/wording.ts';
+import type { Cluster } from './extract/on-machines.ts';
 import { allowsFixed, hasRequirements, type OptimizeRequest, report } from './search/request.ts';
 
 export interface Optimized extends Found {
@@ -62,7 +64,7 @@ export async function optimize(
   if (loaded.kind === 'err') return loaded;
   const checked = (!allowsFixed(given) && given.withMoveTemplates?.(loaded.value)) || loaded.value;
   const model = { ...given.model, ...(given.load && { load: given.load }) };
-  const request = acrossZones({ ...given, model, source: checked.source });
+  const request = acrossZones({ ...given, model });
   const layout = { cores: request.cores ?? 1, zones: request.zones?.count ?? 1 };
   const zoneShortage = findZoneShortage(checked, layout.zones);
   if (zoneShortage !== null) return err([zoneShortage]);
@@ -80,19 +82,64 @@ export async function optimize(
     const laws = await checkLaws(checked, solver, request.functions, request.signal);
     if (hasErrors(laws)) return err(laws);
     const inCores = { ...request, machinesMax: machines && machines * layout.cores };
-    const search = await PlanSearch.start(
-      checked,
-      { ...layout, machines },
-      forSearch(inCores),
-      solver,
-    );
-    if (search.kind === 'err') return search;
-    const best = await bestCheckedPlan(search.value, inCores, solver);
-    if (best.kind === 'err') return best;
-    return ok(await complete(best.value, search.value, inCores, solver));
+    const solveFor = (program: Checked, fixed: boolean) =>
+      solve(program, { ...layout, machines }, { ...inCores, source: program.source, fixed }, solver);
+    const first = await solveFor(checked, allowsFixed(request));
+    const triesFixed = checked !== loaded.value && mayGainWithoutBuckets(first, request);
+    const fixed = triesFixed ? await solveFor(loaded.value, true) : null;
+    if (fixed?.kind !== 'ok') {
+      return first.kind === 'err' ? first : ok(await complete(first.value, solver));
+    }
+    if (first.kind === 'err') return ok(await complete(fixed.value, solver));
+    return ok(await completeBetter(first.value, fixed.value, solver));
   } finally {
     await solver.dispose();
   }
+}
+
+/** A search, with its best certified plan. */
+interface Solved {
+  readonly best: CheckedPlan;
+  readonly search: PlanSearch;
+  readonly request: OptimizeRequest;
+}
+
+type Attempt = Result<Solved, readonly Diagnostic[]>;
+
+async function solve(
+  checked: Checked,
+  limit: Omit<Cluster, 'spares'>,
+  request: OptimizeRequest,
+  solver: Solver,
+): Promise<Attempt> {
+  const search = await PlanSearch.start(checked, limit, forSearch(request), solver);
+  if (search.kind === 'err') return search;
+  const best = await bestCheckedPlan(search.value, request, solver);
+  return best.kind === 'err' ? best : ok({ best: best.value, search: search.value, request });
+}
+
+/** Buckets keep the rules from dividing a role, so only a plan with groups loses nothing by them. */
+function mayGainWithoutBuckets(withBuckets: Attempt, request: OptimizeRequest): boolean {
+  if (request.movable || request.signal?.aborted || request.searchSignal?.aborted) return false;
+  if (withBuckets.kind === 'err') return request.alternative !== undefined;
+  return withBuckets.value.best.document.plan.groups === undefined;
+}
+
+/** A plan gives up its buckets only for a gain beyond the model's error (ADR 64). */
+async function completeBetter(movable: Solved, fixed: Solved, solver: Solver): Promise<Optimized> {
+  const [kept, free] = [movable.best, fixed.best];
+  const { machines, predicted } = kept.document.plan;
+  const { plan, cost, trace } = free.document;
+  const { tolerance } = fixed.request.model;
+  const isBetter =
+    maximizesThroughput(cost) || !free.extracted.reached
+      ? plan.predicted.throughput > predicted.throughput * (1 + tolerance)
+      : !kept.extracted.reached || plan.machines < machines;
+  // Whatever else blocks a rewrite, the buckets no longer do, so the advice is that of the fixed plan.
+  if (trace.length === 0 || !isBetter) return complete(movable, solver, fixed);
+  const result = await complete(fixed, solver);
+  const withBuckets = { machines, throughput: predicted.throughput };
+  return { ...result, document: { ...result.document, withBuckets } };
 }
 
 /** Clients and leaders may be anywhere, so any message may cross between zones. */
@@ -114,12 +161,8 @@ function forSearch(request: OptimizeRequest): OptimizeRequest {
 }
 
 /** Adds the alternatives, the advice, the placement and the certificate to a checked plan. */
-async function complete(
-  best: CheckedPlan,
-  search: PlanSearch,
-  request: OptimizeRequest,
-  solver: Solver,
-): Promise<Optimized> {
+async function complete(solved: Solved, solver: Solver, advised = solved): Promise<Optimized> {
+  const { best, search, request } = solved;
   const { document: found, links: _, ...result } = best;
   const { original, services } = search.expansions;
   assertWellFormed(best);
@@ -129,7 +172,7 @@ async function complete(
     ...requirementsOf(best, search, request),
     ...(!isAlternative && {
       alternatives: await runTimeSliced(alternativesOf(best), search.request.signal),
-      ...(await adviceFor(best, search, solver)),
+      ...(await adviceFor(advised.best, advised.search, solver)),
     }),
     search: request.signal?.aborted ? { ...found.search, stop: 'interrupted' } : found.search,
   };

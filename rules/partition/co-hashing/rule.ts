@@ -3,6 +3,8 @@
 import { type RefinementRule, refinement } from '../../../src/optimizer/rewrite/rule.ts';
 import { byColumns } from '../../shared/partitioning.ts';
 
+const RESEND = 'timer beat every 100  answer@c(k, x) :~ beat(), cell(k, x), client(c)';
+
 /**
  * Partitions a component by key columns, chosen so that facts that meet are on the same partition.
  * Facts meet in joins, antijoins and aggregation groups, and in the head of a local clause.
@@ -13,14 +15,16 @@ import { byColumns } from '../../shared/partitioning.ts';
  *     after    the same clauses on every partition; senders route `put` and `get` by `k`
  *
  * Soundness: all facts of a derivation are on one partition, so each partition derives from its
- * share what the original derives from that share. The ticks of different partitions commute.
+ * share what the original derives from that share. The ticks of different partitions commute. Each
+ * partition has its own timers. When one fires, the original fires it for all keys, and loses the
+ * messages of the other partitions.
  *
  * The conditions exclude these counterexamples:
  *
  * - `co-hashing`: in `answer@c(0, 0) :~ get(c, j), cell(k, _), j < k`, the two facts may be on
  *   different partitions, and the answer is lost.
- * - `keyed-inputs`: a timer firing or an initial fact has no key, so it would have to be on every
- *   partition at once.
+ * - `keyed-inputs`: an initial fact has no key. With `cell(k, x) :+ cell(k, x), !beat()`, a client
+ *   could find one key cleared, and then another that is not.
  * - `own-messages-stay`: another process could act on a message to the own member, although a
  *   crash then loses what the sender wrote in that tick.
  * - `keeps-order`: messages of an `ordered` channel that go to different partitions lose their
@@ -37,12 +41,18 @@ export const partitionCoHashing: RefinementRule = refinement({
   standsFor: 'partition',
   // test/rules/wrong-plans.test.ts has a program that violates `own-messages-stay`.
   examples: {
-    fires: [{ program: program({}), role: 'server' }],
+    fires: [
+      { program: program({}), role: 'server' },
+      { program: program({ also: RESEND }), role: 'server' },
+    ],
     rejects: [
       {
-        program: program({
-          also: 'timer beat every 100  answer@c(0, x) :~ beat(), cell(_, x), client(c)',
-        }),
+        program: program({ also: RESEND, answers: 'reliable' }),
+        role: 'server',
+        condition: 'keyed-inputs',
+      },
+      {
+        program: program({ also: 'timer beat every 100  cell(k, 0) :+ beat(), cell(k, _)' }),
         role: 'server',
         condition: 'keyed-inputs',
       },

@@ -15,7 +15,12 @@ import type { ComponentView } from '../../../src/optimizer/rewrite/component-vie
 import type { Policy } from '../../../src/optimizer/rewrite/language.ts';
 import type { Proposal, Site } from '../../../src/optimizer/rewrite/rule.ts';
 import { asComponent } from '../../shared/cut.ts';
-import { POLICIES_MAX, plausiblePolicy, printPolicy } from '../../shared/partitioning.ts';
+import {
+  keyedView,
+  POLICIES_MAX,
+  plausiblePolicy,
+  printPolicy,
+} from '../../shared/partitioning.ts';
 
 /**
  * Proposes policies with functions of columns, unless a policy by plain columns is finer. If there
@@ -23,7 +28,7 @@ import { POLICIES_MAX, plausiblePolicy, printPolicy } from '../../shared/partiti
  * that the solver produces a counterexample.
  */
 export function* functionPartitionings(site: Site): Iterable<Proposal> {
-  const { view } = site;
+  const view = keyedView(site.view);
   const limits = { policiesMax: POLICIES_MAX, stepsMax: 20_000 };
   const component = asComponent(view);
   const found = functionPolicies(component, undefined, limits);

@@ -2,7 +2,12 @@
 
 import { type RefinementRule, refinement } from '../../../src/optimizer/rewrite/rule.ts';
 import { keepsOrder, ownMessagesStay } from '../../shared/conditions.ts';
-import { keyedInputs, messagesCarryKey, partitionWitness } from '../../shared/partitioning.ts';
+import {
+  keyedInputs,
+  messagesCarryKey,
+  onKeyedPart,
+  partitionWitness,
+} from '../../shared/partitioning.ts';
 import { examples } from './cases.ts';
 import { dependencyLemma, totalKeys } from './conditions.ts';
 import { functionPartitionings } from './match.ts';
@@ -35,7 +40,14 @@ export const partitionDependencies: RefinementRule = refinement({
   theorem:
     'if the key functions are total and agree on all facts of every proof tree, facts that meet are on one partition, and each partition derives what the original derives from its share (technical report, B.2)',
   choose: functionPartitionings,
-  where: [keyedInputs, keepsOrder, ownMessagesStay, messagesCarryKey, totalKeys, dependencyLemma],
+  where: [
+    onKeyedPart(keyedInputs),
+    keepsOrder,
+    ownMessagesStay,
+    onKeyedPart(messagesCarryKey),
+    totalKeys,
+    onKeyedPart(dependencyLemma),
+  ],
   keepsBatches: true,
   witness: partitionWitness,
   // `own-messages-stay` is shared with `partition/co-hashing`, and tested there.

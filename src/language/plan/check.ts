@@ -187,8 +187,8 @@ function derivedNames({ clauses }: Role): readonly string[] {
 }
 
 /**
- * A component that the plan partitions must have no timers or initial facts, and a route on every
- * inbound channel. The program's own partitions may have both.
+ * A component that the plan partitions must have no initial facts, and a route on every inbound
+ * channel. The program's own partitions may have initial facts.
  */
 function partitioningProblems(base: Program, plan: Program): readonly string[] {
   return plan.roles.flatMap((role) => {
@@ -197,10 +197,6 @@ function partitioningProblems(base: Program, plan: Program): readonly string[] {
       (channel) => channel.to === role.name && channel.route.length === 0,
     );
     return [
-      ...role.timers.map(
-        (timer) =>
-          `\`${role.name}\` is partitioned, and each partition would have a timer \`${timer.name}\``,
-      ),
       ...role.initial.map(
         (fact) =>
           `\`${role.name}\` is partitioned, and each partition would start with \`${fact.relation}\``,

@@ -2,6 +2,7 @@
 
 import { at } from '../../base/assert.ts';
 import type { Program } from '../../language/ir/program.ts';
+import type { Requests } from '../../language/ir/requests.ts';
 import type { PlacedForward } from '../../language/plan/placement.ts';
 import type { Argument, Witness } from '../../proof/certify/witness.ts';
 import { inferredAbout } from '../rewrite/inferred.ts';
@@ -50,9 +51,12 @@ export function refinementWitness(
 
 /** A rule knows a relayed input by its old name, but the text reads the relay's output. */
 function throughRelays(argument: Argument, relays: readonly PlacedForward[]): Argument {
-  if (argument.kind !== 'protocol') return argument;
   const inText = (name: string): string =>
     relays.find((each) => each.relays === name)?.channel.name ?? name;
+  if (argument.kind === 'partition' && argument.requests !== undefined) {
+    return { ...argument, requests: relayedRequests(argument.requests, inText) };
+  }
+  if (argument.kind !== 'protocol') return argument;
   const renamed = <T extends { readonly of: string }>(each: T): T => ({
     ...each,
     of: inText(each.of),
@@ -70,5 +74,17 @@ function throughRelays(argument: Argument, relays: readonly PlacedForward[]): Ar
       ...stream,
       crossings: stream.crossings.map((each) => ({ ...renamed(each), delta: inText(each.delta) })),
     },
+  };
+}
+
+/** The old channel stays a holder, because the certificate follows each request from its client. */
+function relayedRequests(
+  { holders, filter }: Requests,
+  inText: (name: string) => string,
+): Requests {
+  const relayed = holders.filter(({ name }) => inText(name) !== name);
+  return {
+    holders: [...holders, ...relayed.map((each) => ({ ...each, name: inText(each.name) }))],
+    filter: filter && { ...filter, arrivals: filter.arrivals.map(inText) },
   };
 }

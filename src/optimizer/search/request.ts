@@ -45,8 +45,10 @@ export interface OptimizeRequest {
    * it has `cost.routeClients`, and its certificate lists the routes as assumptions.
    */
   readonly routeClients?: boolean;
-  /** Allows plans without buckets, which `apply` cannot change. So does `routeClients`. */
+  /** Prefers plans without buckets, which `apply` cannot change. So does `routeClients`. */
   readonly fixed?: boolean;
+  /** Keeps the buckets of a program without a log, even if a plan without them is better. */
+  readonly movable?: boolean;
   /** The name of an alternative, such as `batched+cuts`. The result is the best plan of that shape. */
   readonly alternative?: string;
   /** The ids of the proofs of logs that the user has recorded. Shipped records always count. */

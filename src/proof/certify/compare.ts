@@ -292,8 +292,8 @@ export function noNewFaults(
   });
 }
 
-/** Demands that each timer fires on one process, with its old period. */
-export function sameTimers(original: Tick, images: readonly Tick[], isPartitioned: boolean): void {
+/** Demands that each timer fires in one component, with its old period. */
+export function sameTimers(original: Tick, images: readonly Tick[]): void {
   const seen = new Set<string>();
   for (const { program, role } of images) {
     for (const { name, periodMs } of role.timers) {
@@ -303,7 +303,7 @@ export function sameTimers(original: Tick, images: readonly Tick[], isPartitione
           constantIn(original.program, old.periodMs) === constantIn(program, periodMs),
         `the timer \`${name}\` changed`,
       );
-      demand(!seen.has(name) && !isPartitioned, `several processes have the timer \`${name}\``);
+      demand(!seen.has(name), `several processes have the timer \`${name}\``);
       seen.add(name);
     }
   }

@@ -57,11 +57,7 @@ export class InferredPremises {
     const premise = (equation: ColumnEquation, rest: Omit<Premise, 'formula'>): Premise[] => {
       const holds = this.#satisfying(tick, equation);
       if (holds === null) return [];
-      const { relation } = equation;
-      const formula = all(tick.sorts(relation), (fact) =>
-        and(readings(tick, relation).map((facts) => implies(facts(fact), holds(fact)))),
-      );
-      return [{ ...rest, formula }];
+      return [{ ...rest, formula: always(tick, equation.relation, holds) }];
     };
     const derived = this.#inferred.equations.filter(
       (each) => isAbout(tick, each) && isDerived(tick, each.relation),
@@ -99,15 +95,10 @@ export class InferredPremises {
     const holds = this.#satisfying(reader, equation);
     const isSent = channelNamed(this.#program, equation.relation) !== undefined;
     return (isSent ? this.#program.roles : [reader.role]).flatMap((role) => {
-      const clauses = sourcesOf(role, equation.relation);
-      if (holds === null || clauses.length === 0) return [];
+      if (holds === null || sourcesOf(role, equation.relation).length === 0) return [];
       const tick = this.#anyTick(role.name);
-      const keeps = (clause: Clause): Formula =>
-        all(headSorts(tick, clause), (fact) =>
-          implies(mayDerive(tick.derivation(clause), fact), holds(fact.slice(isSent ? 1 : 0))),
-        );
-      const title = equationText(reader, equation);
-      return inductionStep(title, and(clauses.map(keeps)), () => this.#equations(tick));
+      const goal = derivesOnly(tick, equation.relation, holds);
+      return inductionStep(equationText(reader, equation), goal, () => this.#equations(tick));
     });
   });
 
@@ -140,6 +131,23 @@ export class InferredPremises {
     const role = defined(roleNamed(this.#program, name), 'a premise is about a role');
     return arbitraryTick(this.#program, role, () => true);
   }
+}
+
+/** States that all facts of a name pass a test: in memory, on disk and in delays. */
+export function always(tick: Tick, name: string, holds: FactSet): Formula {
+  return all(tick.sorts(name), (fact) =>
+    and(readings(tick, name).map((facts) => implies(facts(fact), holds(fact)))),
+  );
+}
+
+/** States that the role's clauses and initial facts derive only facts that pass a test. */
+export function derivesOnly(tick: Tick, name: string, holds: FactSet): Formula {
+  const keeps = (clause: Clause): Formula =>
+    all(headSorts(tick, clause), (fact) => {
+      const columns = clause.kind === 'send' ? fact.slice(1) : fact;
+      return implies(mayDerive(tick.derivation(clause), fact), holds(columns));
+    });
+  return and(sourcesOf(tick.role, name).map(keeps));
 }
 
 function inductionStep(title: string, goal: Formula, premises: () => readonly Premise[]): Claim {

@@ -1,6 +1,6 @@
 /**
  * Arguments in which the original's state is the disjoint union of its processes' states: another
- * spelling, a cut with nothing in common, and partitioning by a key.
+ * spelling, a cut with nothing in common, and partitioning (`partition.ts`).
  *
  * When one process takes a batch, the original takes the same batch. The other processes are
  * settled, so their shares of the original's tick change nothing and send nothing
@@ -8,16 +8,15 @@
  */
 
 import { at, defined } from '../../base/assert.ts';
-import { namesReadBy } from '../../language/ir/clause.ts';
 import type { Expression } from '../../language/ir/expression.ts';
 import { type Keys, keyExpression } from '../../language/ir/partition-key.ts';
 import type { Relation, Role } from '../../language/ir/program.ts';
 import { channelNamed, inboundChannels } from '../../language/ir/schema.ts';
 import { uninterpreted } from '../prove/encode/sorts.ts';
-import { and, boolean, equal, falsity, implies, not, or, variable } from '../smt/build.ts';
+import { and, boolean, equal, falsity, implies, not, variable } from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import { intSort } from '../smt/sort.ts';
-import { columnFunction, messageSorts } from './clause.ts';
+import { columnFunction, messageSorts, type Source } from './clause.ts';
 import {
   type Comparison,
   derivationsOf,
@@ -34,15 +33,16 @@ import {
 } from './compare.ts';
 import { hidesRepeats } from './delivery.ts';
 import { isInRange, totalFunctions } from './expression.ts';
-import { all, arbitraryFact, type Fact, type FactSet, mentions, someInteger } from './logic.ts';
+import { all, arbitraryFact, type Fact, type FactSet, mentions } from './logic.ts';
 import { hasDisk } from './own-messages.ts';
-import { demand } from './proof.ts';
+import { demand, type Statement } from './proof.ts';
 import { storesRepeats } from './redundancy.ts';
-import { type Accounted, cutOf, imagesOf, oldChannel, type Step, subjectOf } from './rewrite.ts';
+import { type Accounted, cutOf, oldChannel, type Step } from './rewrite.ts';
 import {
   arbitraryTick,
   type Derivation,
   isRead,
+  isTimed,
   relationNamed,
   sentBy,
   Tick,
@@ -60,6 +60,20 @@ export interface Process {
   readonly isNamed?: boolean;
   /** Returns the facts of a name that is not a share of the original's, and otherwise null. */
   readonly supplies?: (name: string, original: Tick) => FactSet | null;
+  /** The views that both programs replace by their definitions. */
+  readonly unfolded?: readonly string[];
+  readonly unshared?: Unshared;
+}
+
+/** State of the partitions that is no share of the original's. Another argument relates the two. */
+export interface Unshared {
+  readonly tables: readonly string[];
+  /** Returns the contents of a partition's table, or null for any other source. */
+  readonly own: (source: Source, partition: Term) => FactSet | null;
+  /** Returns what the other argument establishes about a tick of the original. */
+  readonly given: (original: Tick) => readonly Statement[];
+  /** Returns the messages of a channel that nobody observes, or null if there are none. */
+  readonly ignored: (channel: string) => FactSet | null;
 }
 
 /** Shows that two roles have the same ticks. */
@@ -72,34 +86,6 @@ export function split(step: Step): Accounted {
   const { role, staying, moved } = cutOf(step);
   product(step, role, [{ role: staying }, { role: moved, isNamed: true }]);
   return { roles: [role.name], channels: [] };
-}
-
-/** The argument for partitioning. The routes give the keys of channels, and `keys` all others. */
-export function partition(step: Step, keys: Keys): Accounted {
-  const role = subjectOf(step);
-  const [image, ...others] = imagesOf(step, role);
-  demand(image !== undefined && others.length === 0, `\`${role.name}\` is cut as well`);
-  const inputs = inboundChannels(step.after, image.name).map(({ name }) => name);
-  const found = keysOf(step, image, keys, inputs);
-  const process: Process = { role: image, share: (name) => shareBy(found.get(name)) };
-  const related = product(step, role, [process]);
-  if (role.sequential) losesNoFault(related);
-  return { roles: [role.name], channels: [], partitioned: image.name };
-}
-
-/**
- * Shows that some partition faults whenever the original does. If the role is replicated, a fault
- * rejects its whole command, and so changes what the other clauses do.
- */
-function losesNoFault({ proof, original, ticks, premises = [] }: RelatedTicks): void {
-  const somewhere = someInteger((partition) => or(at(ticks, 0)(partition).faults()));
-  proof.claim({
-    lemma: 'faults',
-    title: `a partition of \`${original.role.name}\` faults wherever the original does`,
-    goal: implies(or(original.faults()), somewhere),
-    premises: () => [...original.premises(original.role.clauses.flatMap(namesReadBy)), ...premises],
-    isSufficient: true,
-  });
 }
 
 /** The partition that a key selects. Nothing is assumed of it, or of the number of partitions. */
@@ -190,15 +176,15 @@ export function relatedTicks(
   label = '',
 ): RelatedTicks {
   const isShared = (name: string): boolean =>
-    usesRelation(role, name) && processes.some((process) => holderOf(process, name) !== undefined);
+    usesRelation(role, name) &&
+    processes.some((each) => holderOf(each, name) !== undefined && !each.unfolded?.includes(name));
   const original = arbitraryTick(before, role, isShared, label);
   const tickOf = (process: Process): PerPartition<Tick> => {
     const named = new Map<string, FactSet>();
     return (partition) => {
       const tick: Tick = new Tick(after, process.role, (source) => {
-        const supplied =
-          source.kind === 'atom' ? process.supplies?.(source.relation, original) : null;
-        if (supplied) return supplied;
+        const own = ownFacts(process, source, original, partition);
+        if (own) return own;
         const name = process.originals?.get(source.relation) ?? source.relation;
         const isRelation = relationNamed(process.role, source.relation) !== undefined;
         if (isRelation && !isShared(name)) return null;
@@ -226,7 +212,15 @@ export function relatedTicks(
     };
   };
   const faultsOf = (process: Process) => tickOf({ ...process, isNamed: false })(PARTITION).faults();
-  return { proof, original, ticks: processes.map(tickOf), faultsOf, premises: inferred(original) };
+  const given = processes.flatMap(({ unshared }) => unshared?.given(original) ?? []);
+  const ticks = processes.map(tickOf);
+  return { proof, original, ticks, faultsOf, given, premises: inferred(original) };
+}
+
+/** Returns the facts of a source that is not a share of the original's, and otherwise null. */
+function ownFacts(process: Process, source: Source, original: Tick, partition: Term) {
+  const supplied = source.kind === 'atom' ? process.supplies?.(source.relation, original) : null;
+  return supplied ?? process.unshared?.own(source, partition) ?? null;
 }
 
 /** Returns the process's name for a relation of the original, or undefined if it has none. */
@@ -264,11 +258,9 @@ export function sameState(
     }
     noNewFaults(related, process.role.name, related.faultsOf(process));
   }
-  const isPartitioned = processes.some(({ share }) => share !== undefined);
   sameTimers(
     original,
     ticks.map((tick) => tick(PARTITION)),
-    isPartitioned,
   );
 }
 
@@ -298,7 +290,7 @@ function holdersAgree(
     demand(share !== null || isUnread, `\`${name}\` has no partitioning key`);
     sameRelation(related, name, [tick], share, localName);
   }
-  const isCopied = holders.length > 1 && (durable || expires(original.role, name));
+  const isCopied = holders.length > 1 && (durable || isTimed(original.role, name));
   demand(!isCopied, `several processes have the disk or the delays of \`${name}\``);
 }
 
@@ -311,20 +303,28 @@ export function sameOutputs(step: Step, related: RelatedTicks, except: readonly 
   }
 }
 
-function expires({ clauses }: Role, name: string): boolean {
-  return clauses.some(({ body }) =>
-    body.some((literal) => literal.kind === 'expired' && literal.atom.relation === name),
-  );
-}
-
 /** Shows that the processes together have the ticks of the original. */
 export function product(step: Step, role: Role, processes: readonly Process[]): RelatedTicks {
   const related = relatedTicks(step, role, processes);
-  sameState(related, processes);
+  const except = processes.flatMap(({ unfolded = [], unshared }) => [
+    ...unfolded,
+    ...(unshared?.tables ?? []),
+  ]);
+  sameState(related, processes, except);
   for (const name of sentBy([role, ...processes.map((process) => process.role)])) {
     const channel = oldChannel(step, name);
     const images = related.ticks.flatMap((tick) => derivationsOf(tick, 'send', name));
-    sameMessages(related, name, images);
+    const [ignored] = processes.flatMap(({ unshared }) => unshared?.ignored(name) ?? []);
+    const observed = (each: Derivation): Derivation =>
+      ignored === undefined || each.kind !== 'plain'
+        ? each
+        : { ...each, facts: (message) => and([each.facts(message), not(ignored(message))]) };
+    sameMessages(
+      related,
+      name,
+      images.map((image) => (partition) => observed(image(partition))),
+      related.original.derivations('send', name).map(observed),
+    );
     if (processes.some(({ share }) => share !== undefined)) senderExists(step, name, images);
     for (const process of processes) returnsToSender(step, process, name, images);
     const senders = processes.filter((process) => sentBy([process.role]).includes(name));

@@ -16,7 +16,8 @@ import { checkFrame } from './frame.ts';
 import { InferredPremises } from './inferred.ts';
 import { lagging } from './lagging.ts';
 import { ownMessagesStay } from './own-messages.ts';
-import { partition, split } from './product.ts';
+import { partition } from './partition.ts';
+import { split } from './product.ts';
 import { Mismatch, NotCovered, Proof, type StepCertificate, withoutChecks } from './proof.ts';
 import { protocol } from './protocol/argument.ts';
 import { replicated } from './replication.ts';
@@ -95,7 +96,7 @@ function argue(step: Step): Accounted {
     .with({ kind: 'dead-code' }, (names) => deadCode(step, names))
     .with({ kind: 'triggered' }, (names) => triggered(step, names))
     .with({ kind: 'split' }, () => split(step))
-    .with({ kind: 'partition' }, ({ keys }) => partition(step, keys))
+    .with({ kind: 'partition' }, (names) => partition(step, names))
     .with({ kind: 'protocol' }, (witness) => protocol(step, witness))
     .with({ kind: 'relay' }, () => relay(step))
     .with({ kind: 'tail' }, () => tail(step))

@@ -271,6 +271,13 @@ export function hasInitialFacts({ initial }: Role, name: string): boolean {
   return initial.some(({ relation }) => relation === name);
 }
 
+/** Checks whether a clause waits for a delay since a fact of the relation. */
+export function isTimed({ clauses }: Role, name: string): boolean {
+  return clauses.some(({ body }) =>
+    body.some((literal) => literal.kind === 'expired' && literal.atom.relation === name),
+  );
+}
+
 export function hasDelays({ clauses }: Role): boolean {
   return clauses.some(({ body }) => body.some(({ kind }) => kind === 'expired'));
 }

@@ -9,6 +9,7 @@ import type { Design } from '../../language/ir/design.ts';
 import { serviceDesignSchema } from '../../language/ir/design-schema.ts';
 import type { Expression } from '../../language/ir/expression.ts';
 import type { Keys } from '../../language/ir/partition-key.ts';
+import type { Requests } from '../../language/ir/requests.ts';
 
 /** The checker's own symbols have a space, a dot or a quote, so no witness can refer to them. */
 const symbol = z.string().regex(/^[^\s."]+$/);
@@ -58,10 +59,27 @@ function byName<T>(value: z.ZodType<T>) {
     .transform((entries) => Object.fromEntries(entries));
 }
 
-/** The partitioning key of each relation (`ir/partition-key.ts`). */
-const keys = byName(list(z.union([z.int().nonnegative(), expression])));
+const column = z.int().nonnegative();
 
-const columns = list(z.int().nonnegative());
+const keyTerm = z.union([column, expression]);
+
+/** The partitioning key of each relation (`ir/partition-key.ts`). */
+const keys = byName(list(keyTerm));
+
+const requests: z.ZodType<Requests> = z.object({
+  holders: list(z.object({ name, client: column, id: keyTerm })),
+  filter: z
+    .object({
+      arrivals: list(name),
+      arrived: list(name),
+      tables: list(name),
+      latest: name,
+      replies: list(z.object({ channel: name, id: column })),
+    })
+    .nullable(),
+});
+
+const columns = list(column);
 
 const order = z.object({ operator: z.enum(['min', 'max']), ranked: columns, free: columns });
 
@@ -142,7 +160,7 @@ const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
     inputs: list(names('of', 'assigned')),
     state: list(names('of', 'delta', 'dirty', 'due', 'gossip')),
   }),
-  z.object({ kind: z.literal('partition'), keys }),
+  z.object({ kind: z.literal('partition'), keys, requests: requests.exactOptional() }),
   z.object({ kind: z.literal('design'), design: byName(serviceDesignSchema(keys)) }),
   z.object({
     kind: z.literal('protocol'),
@@ -172,7 +190,15 @@ export type Argument =
   | SlowPath
   | ProtocolWitness
   | Replicated
-  | { readonly kind: 'partition'; readonly keys: Keys };
+  | Partition;
+
+/** Every partition runs the role's clauses, on the facts of its keys. */
+export interface Partition {
+  readonly kind: 'partition';
+  readonly keys: Keys;
+  /** The facts that follow the key of a client's request. */
+  readonly requests?: Requests;
+}
 
 /** The role loses clauses that never fire, or whose results nothing observes. */
 export interface DeadCode {
@@ -340,8 +366,6 @@ export interface Witness {
   /** Allows the step to redirect clients. The certificate then lists each redirect. */
   readonly routeClients?: true;
 }
-
-const column = z.int().nonnegative();
 
 const inferred = z.object({
   equations: list(z.object({ role: name, relation: name, column, value: expression })),

@@ -32,7 +32,7 @@ export function targetOfPlan(texts: Texts, document: PlanDocument): Target | str
   if (buckets.kind === 'err') return buckets.error;
   if (cost.routeClients) return 'its clients address partitions; optimize without --route-clients';
   if (design === undefined || base === undefined) {
-    return 'its plan has no buckets; optimize the program again, without --fixed';
+    return 'its plan has no buckets; optimize the program again, with --movable';
   }
   const directory = directoryFor(document);
   const groups = plan.groups?.[0]?.count ?? 1;

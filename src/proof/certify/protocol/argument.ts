@@ -178,7 +178,7 @@ function relationsAgree(layout: Layout, ticks: Ticks): void {
     isOnTime || !hasDelays(cut.moved),
     `a delay of \`${cut.moved.name}\` may expire while it is behind`,
   );
-  sameTimers(ticks.original, [ticks.staying, ticks.moved(PARTITION)], false);
+  sameTimers(ticks.original, [ticks.staying, ticks.moved(PARTITION)]);
   demand(cut.moved.timers.length === 0 || layout.keys === null, 'a timer has no key');
 }
 

@@ -66,6 +66,7 @@ export const planning: FlagGroup = {
     'no-partition',
     'alternative',
     'fixed',
+    { name: 'movable', conflicts: ['fixed', 'route-clients'] },
     { name: 'model', detail: '(default: node, and in `bench` that of the engine)' },
     'functions',
     'rules',

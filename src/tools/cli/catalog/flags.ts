@@ -144,6 +144,7 @@ export const flags = {
   image: { value: '<name>', help: 'the container image (default: PROGRAM:HASH)' },
   namespace: { value: '<name>', help: 'the Kubernetes namespace (default: that of kubectl)' },
   storage: { value: '<size>', help: 'the size of each Kubernetes volume (default: 1Gi)' },
+  movable: { help: 'allow only plans that `apply` can change' },
   fixed: { help: 'leave out the controller, and allow plans that `apply` cannot change' },
   autoscale: {
     value: '[percent]',

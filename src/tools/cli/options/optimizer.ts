@@ -58,6 +58,7 @@ export interface JobFlags {
   readonly allowUncertified?: boolean;
   readonly routeClients?: boolean;
   readonly fixed?: boolean;
+  readonly movable?: boolean;
   readonly partition?: boolean;
 }
 
@@ -123,6 +124,7 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
     allowUncertified: flags.allowUncertified ?? false,
     routeClients: flags.routeClients ?? false,
     fixed: flags.fixed ?? false,
+    movable: flags.movable ?? false,
     functions,
     model: { ...model.value, httpMicroseconds },
   });

@@ -15,6 +15,7 @@ export function planningWords(flags: PlanFlags | null): readonly { flag: string;
     ...withValue('cores', flags.cores, 'placement'),
     ...withValue('model', flags.model, 'cost model'),
     ...(flags.routeClients ? [{ flag: '--route-clients', what: 'routes' }] : []),
+    ...(flags.movable ? [{ flag: '--movable', what: 'buckets' }] : []),
     ...(flags.partition === false ? [{ flag: '--no-partition', what: 'groups' }] : []),
     ...withValue('target', flags.target),
     ...withValue('latency', flags.latency),

@@ -294,9 +294,13 @@ function rewritesText({ trace, declined }: PlanDocument, verbose: boolean): stri
   return `${trace.length} applied, ${declined.length} rejected${details}${hint}`;
 }
 
-/** Explains a plan without a log that is slower than its original although nothing else has changed. */
+/** Says what buckets cost a plan without a log, if it has left them out or has nothing else. */
 function bucketTexts(document: PlanDocument): readonly string[] {
-  const { plan, original, logs = [], directory } = document;
+  const { plan, original, logs = [], directory, withBuckets } = document;
+  if (withBuckets !== undefined) {
+    const slower = rate(withBuckets.throughput);
+    return [`left out, so \`apply\` cannot change the plan; --movable keeps them, at ${slower}`];
+  }
   const loss = Math.round(100 * (1 - plan.predicted.throughput / original.predicted.throughput));
   if (directory === undefined || logs.length > 0 || isChanged(document) || loss < 1) return [];
   return [`let \`apply\` change the service, and cost ${loss} %; --fixed leaves them out`];

@@ -1,0 +1,43 @@
+/** Example programs for `partition/requests`, including those that its conditions reject. */
+
+import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
+
+const program = ({ size = '', flags = '', also = '' }): string => `
+role client external
+role server${size} sequential {
+  relation lastId(c: client, id: int) key (c)
+  relation total(k: int, n: int) key (k)
+
+  old(c, id) :- add(c, id, _), lastId(c, l), id <= l
+  fresh(c, id, k) :- add(c, id, k), !old(c, id)
+  lastId(c, id) :+ fresh(c, id, _)
+  lastId(c, id) :+ lastId(c, id), !fresh(c, _, _)
+  total(k, n + 1) :+ fresh(_, _, k), total(k, n)
+  total(k, 1) :+ fresh(_, _, k), !total(k, _)
+  total(k, n) :+ total(k, n), !fresh(_, _, k)
+  added@c(id) :~ add(c, id, _)
+  sum@c(id, n) :~ get(c, id, k), total(k, n)
+  sum@c(id, 0) :~ get(c, id, k), !total(k, _)
+  ${also}
+}
+channel add(c: client, id: int, k: int): client -> server
+channel get(c: client, id: int, k: int): client -> server
+channel added(id: int): server -> client ${flags}
+channel sum(id: int, n: int): server -> client
+workload {
+  issue add(me, id, key) to server until added(id)
+  issue get(me, id, key) to server until sum(id, _)
+  keys 8
+  clients 4
+  retry 100
+}
+`;
+
+export const examples: Examples = {
+  fires: [{ program: program({}), role: 'server' }],
+  rejects: [
+    { program: program({ also: 'init total(0, 0)' }), role: 'server', condition: 'keyed-inputs' },
+    { program: program({ flags: 'ordered' }), role: 'server', condition: 'keeps-order' },
+    { program: program({ size: '[2]' }), role: 'server', condition: 'one-receiver' },
+  ],
+};
