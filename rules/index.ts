@@ -10,6 +10,7 @@ import { decoupleFunctional } from './decouple/functional/rule.ts';
 import { decoupleMonotonic } from './decouple/monotonic/rule.ts';
 import { decoupleMutuallyIndependent } from './decouple/mutually-independent/rule.ts';
 import { decoupleStateMachine } from './decouple/state-machine/rule.ts';
+import { carryKey } from './normalize/carry-key/rule.ts';
 import { deadCode } from './normalize/dead-code/rule.ts';
 import { edgeTrigger } from './normalize/edge-trigger/rule.ts';
 import { fuseClauses } from './normalize/fuse-clauses/rule.ts';
@@ -30,6 +31,7 @@ import { replicateLattice } from './replicate/lattice/rule.ts';
 export const rules: readonly Rule[] = [
   // Whole-program passes.
   slowPath,
+  carryKey,
   replicateLattice,
 
   // Equations, which expose places to cut a clause or a role.

@@ -15,6 +15,7 @@ import { withParameters } from '../language/ir/constant.ts';
 import { planProblems } from '../language/plan/check.ts';
 import type { PlanDocument, UncheckedPlan } from '../language/plan/document.ts';
 import { survivalOf } from '../language/plan/survival.ts';
+import { maximizesThroughput } from '../language/plan/wording.ts';
 import { type Checked, loadProgram } from '../language/syntax/load.ts';
 import { withCertificate } from '../proof/certify/chain.ts';
 import type { StepCertificate } from '../proof/certify/proof.ts';
@@ -22,6 +23,7 @@ import { logStatuses, trustedParts } from '../proof/certify/trusted.ts';
 import { createSolver, type Solver } from '../proof/smt/solver.ts';
 import { adviceFor } from './advice/for-plan.ts';
 import { requiringWitness } from './extract/exclusions.ts';
+import type { Cluster } from './extract/on-machines.ts';
 import {
   findShortage,
   findZoneShortage,
@@ -35,8 +37,6 @@ import type { ServiceSpace } from './rewrite/services.ts';
 import { alternativesOf } from './search/alternatives.ts';
 import { assumedBy, bestCheckedPlan, type CheckedPlan } from './search/certified.ts';
 import { type Found, PlanSearch } from './search/plan-search.ts';
-import { maximizesThroughput } from '../language/plan/wording.ts';
-import type { Cluster } from './extract/on-machines.ts';
 import { allowsFixed, hasRequirements, type OptimizeRequest, report } from './search/request.ts';
 
 export interface Optimized extends Found {
@@ -83,7 +83,12 @@ export async function optimize(
     if (hasErrors(laws)) return err(laws);
     const inCores = { ...request, machinesMax: machines && machines * layout.cores };
     const solveFor = (program: Checked, fixed: boolean) =>
-      solve(program, { ...layout, machines }, { ...inCores, source: program.source, fixed }, solver);
+      solve(
+        program,
+        { ...layout, machines },
+        { ...inCores, source: program.source, fixed },
+        solver,
+      );
     const first = await solveFor(checked, allowsFixed(request));
     const triesFixed = checked !== loaded.value && mayGainWithoutBuckets(first, request);
     const fixed = triesFixed ? await solveFor(loaded.value, true) : null;

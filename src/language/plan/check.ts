@@ -82,7 +82,7 @@ function isSame(a: unknown, b: unknown): boolean {
 
 /**
  * Channels must keep their flags. A client channel must also keep its columns, and its receiver if
- * clients send it. An internal channel may lose columns, or become a relation of its receiver. One
+ * clients send it. An internal channel may lose or gain columns, or become a relation of its receiver. One
  * within a member may disappear.
  */
 function changedChannels(base: Program, plan: Program, routeClients: boolean): readonly string[] {
@@ -98,7 +98,8 @@ function changedChannels(base: Program, plan: Program, routeClients: boolean): r
       return mayGo ? [] : [`it has no channel \`${name}\``];
     }
     const remaining = columns.filter((each) => inPlan.columns.some((other) => isSame(each, other)));
-    const expected = isInner ? remaining : columns;
+    const added = inPlan.columns.slice(columns.length);
+    const expected = isInner ? [...remaining, ...added] : columns;
     if (!isSame(inPlan.columns, expected) || !isSame(inPlan.flags, flags)) {
       return [`channel \`${name}\` has different columns or flags`];
     }

@@ -121,7 +121,7 @@ async function checked(
   { solver, signal }: NormalizeOptions,
 ): Promise<Outcome> {
   if (outcome.kind === 'declined') return outcome;
-  const disturbed = disturbedSequentialRole(match);
+  const disturbed = rule.keepsBatches ? undefined : disturbedSequentialRole(match);
   if (disturbed !== undefined) return regroupsInputs(disturbed.name);
   const { before, after, facts } = match;
   const witness = { subject: null, roles: {}, argument: rule.witness(match) };

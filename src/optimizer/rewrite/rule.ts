@@ -237,6 +237,8 @@ export interface PassDefinition<Change> {
   readonly label?: string;
   /** True if the result depends on `facts.replicas`. The search then runs for several numbers. */
   readonly replicates?: true;
+  /** True if every role takes the same batches as before, so that the pass may change a sequential one. */
+  readonly keepsBatches?: true;
   readonly theorem: string;
   /**
    * Proposes candidates. It must be pure and yield finitely many, in a deterministic order.

@@ -4,9 +4,9 @@
  */
 
 import { canonicalJson } from '../../base/digest.ts';
-import { namesReadBy } from '../../language/ir/clause.ts';
+import { type Literal, namesReadBy } from '../../language/ir/clause.ts';
 import { printExpression } from '../../language/ir/print/expression.ts';
-import type { Channel, Program, Role } from '../../language/ir/program.ts';
+import type { Channel, Invariant, Program, Role } from '../../language/ir/program.ts';
 import { isFaultChannel, rejectionPortsOf } from '../../language/ir/rejection.ts';
 import { baseRole, channelNamed, relationsIn, roleNamed } from '../../language/ir/schema.ts';
 import { entersFamily, familyOf, membersOf, partitionsOf } from '../../language/ir/size.ts';
@@ -87,10 +87,26 @@ function checkSpecification({ before, after }: Step, accounted: Accounted): void
     const kept = after.invariants.find(({ name }) => name === invariant.name);
     const mayBeDropped = isCut && invariant.scope === 'now';
     demand(
-      kept === undefined ? mayBeDropped : canonicalJson(kept) === canonicalJson(invariant),
+      kept === undefined ? mayBeDropped : meaningOf(kept) === meaningOf(invariant),
       `the invariant \`${invariant.name}\` is not kept`,
     );
   }
+}
+
+/** A step may add a last column to a relation, which an invariant then ignores. */
+function meaningOf(invariant: Invariant): string {
+  const trimmed = (literal: Literal): Literal => {
+    if (!('atom' in literal)) return literal;
+    const { args } = literal.atom;
+    const last = args.findLastIndex(({ kind }) => kind !== 'wildcard');
+    return { ...literal, atom: { ...literal.atom, args: args.slice(0, last + 1) } };
+  };
+  const { body, conclusion } = invariant;
+  return canonicalJson({
+    ...invariant,
+    body: body.map(trimmed),
+    conclusion: conclusion.map(trimmed),
+  });
 }
 
 /**
@@ -167,6 +183,8 @@ function checkMembers({ before, after }: Step, role: Role, image: Role, accounte
 const sameBatches: readonly Argument['kind'][] = [
   'dead-code',
   'triggered',
+  'flushed',
+  'carried-key',
   'split',
   'partition',
   'relay',

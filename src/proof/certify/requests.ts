@@ -377,9 +377,12 @@ export class RequestArgument implements Unshared {
       original: kept(original),
       partitions: (partition) => kept(at(ticks, 0)(partition)),
     };
-    const premises = () => original.premises(this.#role.clauses.flatMap(namesReadBy));
-    for (const { text, formula } of this.#invariants(original, name, next, AFTER)) {
-      this.#step.proof.claim({ lemma: 'requests', title: text, goal: formula, given, premises });
+    // Without the definitions of the views, a first attempt would only exhaust the solver's budget.
+    const facts = original.premises(clausesOf(this.#role, 'next', name).flatMap(namesReadBy));
+    const known = [...given, ...facts.filter(({ standing }) => standing === 'known')];
+    const premises = () => facts.filter(({ standing }) => standing !== 'known');
+    for (const { text: title, formula: goal } of this.#invariants(original, name, next, AFTER)) {
+      this.#step.proof.claim({ lemma: 'requests', title, goal, given: known, premises });
     }
   }
 

@@ -10,6 +10,7 @@ import { memoized } from '../../base/memoized.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { baseRole } from '../../language/ir/schema.ts';
 import type { Solver } from '../smt/solver.ts';
+import { carriedKey, flushed } from './carried-key.ts';
 import { withInheritedDependencies } from './dependencies.ts';
 import { relay, tail } from './forwarding.ts';
 import { checkFrame } from './frame.ts';
@@ -95,6 +96,8 @@ function argue(step: Step): Accounted {
     .with({ kind: 'equivalent' }, () => ({ roles: [], channels: [] }))
     .with({ kind: 'dead-code' }, (names) => deadCode(step, names))
     .with({ kind: 'triggered' }, (names) => triggered(step, names))
+    .with({ kind: 'flushed' }, (names) => flushed(step, names))
+    .with({ kind: 'carried-key' }, (names) => carriedKey(step, names))
     .with({ kind: 'split' }, () => split(step))
     .with({ kind: 'partition' }, (names) => partition(step, names))
     .with({ kind: 'protocol' }, (witness) => protocol(step, witness))

@@ -90,6 +90,8 @@ function names<const K extends string>(...fields: K[]) {
   );
 }
 
+const numberedFacts = z.object({ role: name.nullable(), name, number: column });
+
 const counter = names('counts', 'number', 'counted');
 const transfer = names('of', 'sent', 'received', 'receivedCount', 'size');
 
@@ -146,6 +148,14 @@ const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('equivalent') }),
   z.object({ kind: z.literal('dead-code'), role: name, empty: list(name), unread: list(name) }),
   z.object({ kind: z.literal('triggered'), role: name, channel: name, record: name }),
+  names('role', 'channel', 'buffer').extend({ kind: z.literal('flushed') }),
+  z.object({
+    kind: z.literal('carried-key'),
+    source: z.object({ role: name, clause: column }),
+    counter: name,
+    keyed: list(numberedFacts.extend({ key: column })),
+    carriers: list(numberedFacts),
+  }),
   z.object({ kind: z.literal('split') }),
   z.object({ kind: z.literal('relay') }),
   z.object({ kind: z.literal('tail') }),
@@ -183,6 +193,8 @@ export type Argument =
   | { readonly kind: 'equivalent' }
   | DeadCode
   | Triggered
+  | Flushed
+  | CarriedKey
   | { readonly kind: 'split' }
   | { readonly kind: 'relay' }
   | { readonly kind: 'tail' }
@@ -217,6 +229,33 @@ export interface Triggered {
   readonly channel: string;
   /** The new relation that holds what the previous tick derived. */
   readonly record: string;
+}
+
+/** The role's first clause for `channel` fills the new relation `buffer`, which the next tick sends. */
+export interface Flushed extends Names<'role' | 'channel' | 'buffer'> {
+  readonly kind: 'flushed';
+}
+
+/** A relation of `role`, or a channel if that is null, whose column `number` comes from a counter. */
+export interface NumberedFacts {
+  readonly role: string | null;
+  readonly name: string;
+  readonly number: number;
+}
+
+/** The number determines the column `key`. */
+export interface KeyedFacts extends NumberedFacts {
+  readonly key: number;
+}
+
+/** The `carriers` get the key of their number as a last column. The `keyed` names have it already. */
+export interface CarriedKey {
+  readonly kind: 'carried-key';
+  /** The position of the clause that hands out the numbers of `counter`. Its head is keyed. */
+  readonly source: { readonly role: string; readonly clause: number };
+  readonly counter: string;
+  readonly keyed: readonly KeyedFacts[];
+  readonly carriers: readonly NumberedFacts[];
 }
 
 /**

@@ -14,14 +14,14 @@ import { repeatUntilStable } from '../../../base/collections.ts';
 import { canonicalJson } from '../../../base/digest.ts';
 import { reachable } from '../../../base/graph.ts';
 import { memoized } from '../../../base/memoized.ts';
-import { type Atom, type Clause, derivedFrom, widthOf } from '../../ir/clause.ts';
+import { type Atom, derivedFrom } from '../../ir/clause.ts';
 import { eventRelations, isEventClause } from '../../ir/events.ts';
-import { type Expression, WILDCARD } from '../../ir/expression.ts';
-import { keyColumn } from '../../ir/partition-key.ts';
+import type { Expression } from '../../ir/expression.ts';
 import type { DuplicateFilter, RequestHolder, Requests } from '../../ir/requests.ts';
 import { type Component, derivations, interfaceOf, namesOf, readsOf } from '../component.ts';
 import { inferDependencies } from '../dependencies/inference.ts';
 import { type AtomClasses, type CoLocation, coLocationsOf } from './co-location.ts';
+import { copiesOf, isSameValue, ownerOf, valuesAt } from './copies.ts';
 import type { PartitioningPolicy } from './policies.ts';
 
 export interface RequestPartitioning {
@@ -62,73 +62,17 @@ function requestChannels(component: Component): readonly RequestHolder[] {
   });
 }
 
-/** Returns the sources, and the names whose clauses all copy the client and the id from one of them. */
+/** Returns the sources, and the names of the component that copy the client and the id from them. */
 function holdersFrom(component: Component, sources: readonly RequestHolder[]): Holders {
-  const holders = new Map(sources.map((each) => [each.name, each]));
   const { references } = interfaceOf(component);
-  const clauses = component.clauses.filter(
-    ({ head }) => references.includes(head.relation) && !holders.has(head.relation),
-  );
-  const copiesOf = (clause: Clause): readonly RequestHolder[] =>
-    readsOf(component, clause).flatMap(({ atom, mode }) => {
-      const holder = mode === 'negated' ? undefined : holders.get(atom.relation);
-      return (holder && copyIn(clause, requestOf(holder, atom.args))) ?? [];
-    });
-  repeatUntilStable(holders, () => {
-    for (const copy of clauses.flatMap(copiesOf)) {
-      if (!holders.has(copy.name)) holders.set(copy.name, copy);
-    }
+  const places = sources.map(({ name, client, id }) => {
+    return { role: ownerOf(component, name), name, terms: [client, id] };
   });
-  repeatUntilStable(holders, () => {
-    for (const clause of clauses) {
-      const holder = holders.get(clause.head.relation);
-      if (holder === undefined) continue;
-      const own = canonicalJson(requestOf(holder, headOf(clause)));
-      const isCopied = readsOf(component, clause).some(({ atom, mode }) => {
-        const source = mode === 'negated' ? undefined : holders.get(atom.relation);
-        return source !== undefined && canonicalJson(requestOf(source, atom.args)) === own;
-      });
-      if (!isCopied) holders.delete(holder.name);
-    }
+  const holders = copiesOf([component], places).flatMap(({ name, terms: [client, id] }) => {
+    const isHolder = references.includes(name) && typeof client === 'number' && id !== undefined;
+    return isHolder ? [[name, { name, client, id }] as const] : [];
   });
-  return holders;
-}
-
-interface Request {
-  readonly client: Expression;
-  readonly id: Expression;
-}
-
-/** An id that is no column is the first component of one. */
-function requestOf({ client, id }: RequestHolder, args: readonly Expression[]): Request {
-  if (typeof id === 'number') return { client: at(args, client), id: at(args, id) };
-  const tuple = args.find((_, column) => isSame(id, firstOf(keyColumn(column))));
-  return { client: at(args, client), id: firstOf(tuple ?? WILDCARD) };
-}
-
-function firstOf(of: Expression): Expression {
-  return of.kind === 'tuple' ? at(of.items, 0) : { kind: 'component', of, index: 0 };
-}
-
-function isSame(one: Expression, other: Expression): boolean {
-  return one.kind !== 'wildcard' && canonicalJson(one) === canonicalJson(other);
-}
-
-function headOf({ head }: Clause): readonly Expression[] {
-  return head.args.flatMap((arg) =>
-    arg.kind === 'plain' ? [arg.value] : Array<Expression>(widthOf(arg)).fill(WILDCARD),
-  );
-}
-
-/** Returns where the head of a clause has a request of its body, or null. */
-function copyIn(clause: Clause, request: Request): RequestHolder | null {
-  const args = headOf(clause);
-  const client = args.findIndex((arg) => isSame(arg, request.client));
-  const plain = args.findIndex((arg) => isSame(arg, request.id));
-  const nested = args.findIndex((arg) => isSame(firstOf(arg), request.id));
-  if (client < 0 || (plain < 0 && nested < 0)) return null;
-  const id = plain >= 0 ? plain : firstOf(keyColumn(nested));
-  return { name: clause.head.relation, client, id };
+  return new Map(holders);
 }
 
 /** Follows a column through the joins and heads, and returns the first column that it reaches in each name. */
@@ -206,10 +150,10 @@ function spansRequests(component: Component, holders: Holders, name: string): bo
     const idsOf = (list: readonly Atom[]): readonly Expression[] =>
       list.flatMap(({ relation, args }) => {
         const holder = holders.get(relation);
-        return holder === undefined ? [] : [requestOf(holder, args).id];
+        return holder === undefined ? [] : valuesAt({ terms: [holder.id] }, args);
       });
     const own = idsOf(atoms.filter(({ relation }) => relation === name));
-    return own.some((one) => idsOf(atoms).some((other) => !isSame(one, other)));
+    return own.some((one) => idsOf(atoms).some((other) => !isSameValue(one, other)));
   });
 }
 
