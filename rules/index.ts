@@ -6,6 +6,7 @@ import { alias } from './alias/rule.ts';
 import { batchCommands } from './batch/commands/rule.ts';
 import { decoupleAsymmetric } from './decouple/asymmetric/rule.ts';
 import { decoupleAsymmetricPartitioned } from './decouple/asymmetric-partitioned/rule.ts';
+import { decoupleCounter } from './decouple/counter/rule.ts';
 import { decoupleFunctional } from './decouple/functional/rule.ts';
 import { decoupleMonotonic } from './decouple/monotonic/rule.ts';
 import { decoupleMutuallyIndependent } from './decouple/mutually-independent/rule.ts';
@@ -45,6 +46,7 @@ export const rules: readonly Rule[] = [
   alias,
   decoupleMutuallyIndependent,
   decoupleFunctional,
+  decoupleCounter,
   decoupleMonotonic,
   decoupleStateMachine,
   decoupleAsymmetric,

@@ -12,6 +12,7 @@ import {
   copiesOf,
   headColumns,
   isSameValue,
+  numbersFrom,
   ownerOf,
   placesOf,
   positiveAtoms,
@@ -40,14 +41,11 @@ export function carryingTo(
   target: Component,
 ): Carrying | null {
   const components = program.roles.map(({ name }) => componentOfRole(program, name));
-  const copies = (terms: readonly number[]) =>
-    copiesOf(components, [{ role: head.role, name: head.name, terms }]).flatMap((place) => {
-      const [number, key = -1] = place.terms;
-      const isPlain = typeof number === 'number' && typeof key === 'number';
-      return isPlain ? [{ role: place.role, name: place.name, number, key }] : [];
-    });
-  const keyed = copies([head.number, head.key]);
-  const numbered = copies([head.number]).map(({ key: _, ...each }) => each);
+  const source = { role: head.role, name: head.name, terms: [head.number, head.key] };
+  const keyed = copiesOf(components, [source]).flatMap(({ role, name, terms: [number, key] }) =>
+    typeof number === 'number' && typeof key === 'number' ? [{ role, name, number, key }] : [],
+  );
+  const numbered = numbersFrom(components, [head]);
   const carriers = interfaceOf(target)
     .references.filter((name) => placesOf(keyed, target, name).length === 0)
     .flatMap((name) => {

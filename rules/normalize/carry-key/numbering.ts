@@ -1,21 +1,19 @@
 /** Finds the clauses that give a request a second name, which is a number from a counter. */
 
 import { at, defined } from '../../../src/base/assert.ts';
-import { reachable } from '../../../src/base/graph.ts';
 import { sortedBy } from '../../../src/base/order.ts';
 import { componentOfRole } from '../../../src/language/analysis/component.ts';
-import { headColumns, ownerOf } from '../../../src/language/analysis/partitioning/copies.ts';
+import { ownerOf } from '../../../src/language/analysis/partitioning/copies.ts';
 import { holds, next, send, variables, volatile } from '../../../src/language/ir/build.ts';
-import { type Clause, presentAtoms } from '../../../src/language/ir/clause.ts';
+import type { Clause } from '../../../src/language/ir/clause.ts';
 import { changeRole, replaceClause } from '../../../src/language/ir/edit.ts';
-import { variablesOf } from '../../../src/language/ir/expression.ts';
 import { freshName } from '../../../src/language/ir/names.ts';
 import type { Program, Relation, Role } from '../../../src/language/ir/program.ts';
 import { channelNamed, isExternal } from '../../../src/language/ir/schema.ts';
-import { nodesOf } from '../../../src/language/ir/size.ts';
 import type { Column } from '../../../src/language/ir/type.ts';
 import { addressedColumns } from '../../../src/language/replication/rows.ts';
 import type { KeyedFacts } from '../../../src/proof/certify/witness.ts';
+import { countersOf, numberColumn } from '../../shared/counters.ts';
 
 /** A clause whose head has a number from the counter, beside a column that could be a key. */
 export interface Numbering {
@@ -28,25 +26,12 @@ export interface Numbering {
 
 /** Returns each numbering once for every possible key. Integers come first, because they spread evenly. */
 export function numberingsOf(program: Program): readonly Numbering[] {
-  const found = program.roles
-    .filter(({ name, external }) => !external && nodesOf(program, name) === 1)
-    .flatMap((role) =>
-      role.relations
-        .filter((each) => isCounter(role, each))
-        .flatMap((counter) =>
-          role.clauses.flatMap((clause) => numberedBy(program, { role, counter, clause })),
-        ),
-    );
-  return sortedBy(found, ({ key }) => Number(key.type.kind !== 'int'));
-}
-
-function isCounter({ initial, clauses }: Role, { name, columns }: Relation): boolean {
-  return (
-    columns.length === 1 &&
-    at(columns, 0).type.kind === 'int' &&
-    initial.some(({ relation }) => relation === name) &&
-    clauses.every(({ kind, head }) => head.relation !== name || kind === 'next')
+  const found = program.roles.flatMap((role) =>
+    countersOf(program, role).flatMap((counter) =>
+      role.clauses.flatMap((clause) => numberedBy(program, { role, counter, clause })),
+    ),
   );
+  return sortedBy(found, ({ key }) => Number(key.type.kind !== 'int'));
 }
 
 function numberedBy(
@@ -57,17 +42,8 @@ function numberedBy(
   const name = clause.head.relation;
   const channel = channelNamed(program, name);
   if (channel !== undefined && isExternal(program, channel.to)) return [];
-  const values = presentAtoms(clause, counter.name).flatMap(({ args }) =>
-    args.flatMap(variablesOf),
-  );
-  const counted = reachable(values, (value) =>
-    clause.body.flatMap((each) =>
-      each.kind === 'bind' && variablesOf(each.value).includes(value) ? each.variable : [],
-    ),
-  );
-  const args = headColumns(clause);
   const { columns } = defined(channel ?? role.relations.find((r) => r.name === name), 'declared');
-  const number = args.findIndex((arg) => variablesOf(arg).some((each) => counted.has(each)));
+  const number = numberColumn(clause, counter.name);
   if (columns[number]?.type.kind !== 'int') return [];
   const owner = ownerOf(componentOfRole(program, role.name), name);
   return [...columns.entries()]

@@ -26,7 +26,15 @@ import { type Fact, type FactSet, some } from './logic.ts';
 import { equivalent } from './product.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, internalRole, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
-import { arbitraryTick, clausesOf, type Derivation, isRead, relationNamed, Tick } from './tick.ts';
+import {
+  arbitraryTick,
+  clausesOf,
+  type Derivation,
+  isDurable,
+  isRead,
+  relationNamed,
+  Tick,
+} from './tick.ts';
 import type { CarriedKey, Flushed, NumberedFacts } from './witness.ts';
 
 /** The argument for sending a message one tick later, when the tick that derived it is on disk. */
@@ -69,7 +77,12 @@ export function carriedKey(step: Step, witness: CarriedKey): Accounted {
   demand(clause !== undefined, 'the witness names no clause');
   const [origin] = entriesOf(keyed, role, clause.head.relation);
   demand(origin !== undefined, `\`${clause.head.relation}\` has no number and key`);
-  claimFreshNumbers(step, { role, counter, clause, number: origin.number }, origin.key);
+  const numbering = { program: step.before, role, counter, clause, number: origin.number };
+  claimFreshNumbers(step.proof, numbering, [origin.key]);
+  covered(
+    clause.kind === 'next' || !isDurable(role, counter),
+    `a crash may undo \`${counter}\` after its number has left`,
+  );
 
   const channels = carriers.filter((each) => each.role === null).map(({ name }) => name);
   for (const name of channels) {
@@ -87,7 +100,11 @@ export function carriedKey(step: Step, witness: CarriedKey): Accounted {
 }
 
 /** Returns the entries for what a role knows by this name. */
-function entriesOf<T extends NumberedFacts>(entries: readonly T[], role: Role, name: string) {
+export function entriesOf<T extends NumberedFacts>(
+  entries: readonly T[],
+  role: Role,
+  name: string,
+): readonly T[] {
   const owner = relationNamed(role, name) === undefined ? null : role.name;
   return entries.filter((each) => each.name === name && each.role === owner);
 }
@@ -176,7 +193,7 @@ function compareRole(step: Step, { keyed, carriers }: CarriedKey, role: Role, so
 }
 
 /** Returns the index of a column that no merge changes. -1 stands for the last. */
-function plainColumn(tick: Tick, name: string, index: number): number {
+export function plainColumn(tick: Tick, name: string, index: number): number {
   const columns = tick.columns(name);
   const column = columns.at(index);
   demand(column !== undefined && !hasLattice([column]), `\`${name}\` merges its number or key`);

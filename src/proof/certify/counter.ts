@@ -1,6 +1,6 @@
 /**
  * Shows that a clause never hands out one number twice, because it takes its numbers from a counter
- * (docs/explanations/arguments.md#two-names). The numbers of a tick lie between the counter's value in
+ * (docs/explanations/arguments.md#counters). The numbers of a tick lie between the counter's value in
  * that tick and its value in the next.
  */
 
@@ -8,33 +8,89 @@ import { at } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/digest.ts';
 import type { Clause } from '../../language/ir/clause.ts';
 import type { Expression } from '../../language/ir/expression.ts';
-import type { Role } from '../../language/ir/program.ts';
-import { inboundChannels } from '../../language/ir/schema.ts';
+import type { Program, Role } from '../../language/ir/program.ts';
+import { baseRole, inboundChannels } from '../../language/ir/schema.ts';
 import { nodesOf } from '../../language/ir/size.ts';
 import * as smt from '../smt/build.ts';
-import type { Formula } from '../smt/formula.ts';
+import type { Formula, Term } from '../smt/formula.ts';
 import { intSort } from '../smt/sort.ts';
 import { headSorts } from './clause.ts';
 import { Execution, kept, operatorOf, received } from './execution.ts';
 import { all, allIntegers, arbitrary, isSubset, some, someInteger } from './logic.ts';
-import { covered, demand, type Statement } from './proof.ts';
-import type { Step } from './rewrite.ts';
-import { clausesOf, determines, hasInitialFacts, isCarried, isDurable, type Tick } from './tick.ts';
+import { type Claim, demand, type Proof, type Statement } from './proof.ts';
+import {
+  clausesOf,
+  determines,
+  hasInitialFacts,
+  isCarried,
+  isDurable,
+  relationNamed,
+  type Tick,
+} from './tick.ts';
 
 /** A clause that fills the column `number` of its head from the relation `counter`. */
 export interface Numbering {
+  readonly program: Program;
   readonly role: Role;
   readonly counter: string;
   readonly clause: Clause;
   readonly number: number;
 }
 
-/** Claims that in all facts that the clause ever derives, the number determines the column `key`. */
-export function claimFreshNumbers(step: Step, numbering: Numbering, key: number): void {
-  const { before, proof } = step;
-  const { role, counter, clause, number } = numbering;
-  checkCounter(step, numbering);
-  const execution = new Execution(proof, before, role, {
+/**
+ * Claims that in all facts that the clause ever derives, the number determines the `columns`. The
+ * caller must show that a crash which undoes the counter's last write also loses that tick's facts.
+ */
+export function claimFreshNumbers(
+  proof: Proof,
+  numbering: Numbering,
+  columns: readonly number[],
+): void {
+  const { counter, clause, number } = numbering;
+  checkCounter(proof, numbering);
+  const { execution, given } = countingTick(proof, numbering);
+  const [value, next] = [execution.facts(counter), execution.next(counter)];
+  const sorts = headSorts(execution.tick, clause);
+  // A message starts with its destination.
+  const placeOf = (column: number): number => (clause.kind === 'send' ? column + 1 : column);
+  const numbered = execution.union([execution.tick.derivation(clause)]);
+  const isReached = (n: Term) => someInteger((v) => smt.and([value([v]), smt.atMost(v, n)]));
+  const isPassed = (n: Term) => allIntegers((v) => smt.implies(next([v]), smt.less(n, v)));
+  const claim = (title: string, goal: Formula): void =>
+    proof.claim({ lemma: 'counter', title, goal, given, isSufficient: true });
+  claim(`\`${counter}\` keeps one value`, determines(next, [intSort], [], [0]));
+  claim(
+    `\`${counter}\` never falls`,
+    allIntegers((n) => smt.implies(next([n]), isReached(n))),
+  );
+  claim(
+    `\`${counter}\` passes each number that it hands out`,
+    all(sorts, (fact) => {
+      const n = at(fact, placeOf(number));
+      return smt.implies(numbered(fact), smt.and([isReached(n), isPassed(n)]));
+    }),
+  );
+  claim(
+    'the numbers of one tick differ',
+    determines(numbered, sorts, [placeOf(number)], columns.map(placeOf)),
+  );
+}
+
+/** Returns the claim that only a fault leaves the counter without a value. */
+export function keepsAValue(proof: Proof, numbering: Numbering): Claim {
+  const { role, counter } = numbering;
+  const { execution, given } = countingTick(proof, numbering);
+  const faults = execution.tick.faults(clausesOf(role, 'next', counter));
+  const goal = smt.implies(
+    some([intSort], execution.facts(counter)),
+    smt.or([some([intSort], execution.next(counter)), ...faults]),
+  );
+  return { lemma: 'counter', title: `\`${counter}\` is kept`, goal, given, isSufficient: true };
+}
+
+/** Returns any tick in which the counter has at most one value. Its initial fact counts as kept. */
+function countingTick(proof: Proof, { program, role, counter }: Numbering) {
+  const execution = new Execution(proof, program, role, {
     label: 'numbering',
     kept,
     input: received,
@@ -42,55 +98,30 @@ export function claimFreshNumbers(step: Step, numbering: Numbering, key: number)
     override: ({ kind, relation, delayMs }) =>
       kind === 'expired' ? arbitrary(`${delayMs} since ${relation}`) : null,
   });
-  const [value, next] = [execution.facts(counter), execution.next(counter)];
-  const sorts = headSorts(execution.tick, clause);
-  // A message starts with its destination.
-  const offset = clause.kind === 'send' ? 1 : 0;
-  const numbered = execution.union([execution.tick.derivation(clause)]);
-  const isAtLeastValue = (n: Formula) =>
-    someInteger((v) => smt.and([value([v]), smt.atMost(v, n)]));
-  const parts = {
-    [`\`${counter}\` keeps one value`]: determines(next, [intSort], [], [0]),
-    [`\`${counter}\` never falls`]: allIntegers((n) => smt.implies(next([n]), isAtLeastValue(n))),
-    [`\`${counter}\` passes each number that it hands out`]: all(sorts, (fact) => {
-      const n = at(fact, offset + number);
-      const isPassed = allIntegers((later) => smt.implies(next([later]), smt.less(n, later)));
-      return smt.implies(numbered(fact), smt.and([isAtLeastValue(n), isPassed]));
-    }),
-    'the numbers of one tick differ': determines(
-      numbered,
-      sorts,
-      [offset + number],
-      [offset + key],
-    ),
-  };
+  const isSingle = determines(execution.facts(counter), [intSort], [], [0]);
   const given = [
-    { text: `\`${counter}\` has one value`, formula: determines(value, [intSort], [], [0]) },
+    { text: `\`${counter}\` has one value`, formula: isSingle },
     ...role.clauses.flatMap((each) => ranksOf(execution, each)),
     ...(role.sequential ? [oneInput(execution.tick)] : []),
   ];
-  for (const [title, goal] of Object.entries(parts)) {
-    proof.claim({ lemma: 'counter', title, goal, given, isSufficient: true });
-  }
+  return { execution, given };
 }
 
-function checkCounter({ before, proof }: Step, { role, counter, clause }: Numbering): void {
-  const columns = role.relations.find(({ name }) => name === counter)?.columns ?? [];
+function checkCounter(proof: Proof, { program, role, counter }: Numbering): void {
+  const columns = relationNamed(role, counter)?.columns ?? [];
   const initial = role.initial.filter(({ relation }) => relation === counter);
   demand(
     columns.length === 1 &&
       at(columns, 0).type.kind === 'int' &&
       initial.length === 1 &&
+      isCarried(role, counter) &&
       clausesOf(role, 'now', counter).length === 0,
     `\`${counter}\` is not a counter`,
   );
-  demand(nodesOf(before, role.name) === 1, `each node of \`${role.name}\` has its own counter`);
-  if (!isDurable(role, counter)) {
-    proof.assume(`\`${role.name}\` does not restart, which would reset \`${counter}\``);
-    return;
-  }
-  // The facts of a `:+` clause are lost together with the counter's write.
-  covered(clause.kind === 'next', `a crash may undo \`${counter}\` after its number has left`);
+  demand(nodesOf(program, role.name) === 1, `each node of \`${role.name}\` has its own counter`);
+  if (isDurable(role, counter)) return;
+  const member = baseRole(program, role.name);
+  proof.assume(`\`${member}\` does not restart, which would reset \`${counter}\``);
 }
 
 function isOnlyClause(role: Role, { head: { relation }, kind }: Clause): boolean {
@@ -107,7 +138,7 @@ function ranksOf(execution: Execution, clause: Clause): readonly Statement[] {
   const isPlain = args.every((arg) => arg === index || arg.kind === 'plain');
   if (index?.kind !== 'index' || !isPlain || !isOnlyClause(tick.role, clause)) return [];
   const [ranked, sorts] = [execution.facts(relation), tick.sorts(relation)];
-  const everyRank = (holds: (rank: Formula) => Formula): Formula =>
+  const everyRank = (holds: (rank: Term) => Formula): Formula =>
     all(sorts, (fact) => smt.implies(ranked(fact), holds(at(fact, column))));
   const counts = tick.role.clauses.filter(
     (each) => operatorOf(each) === 'count' && isOnlyClause(tick.role, each),

@@ -186,6 +186,7 @@ const sameBatches: readonly Argument['kind'][] = [
   'flushed',
   'carried-key',
   'split',
+  'numbered',
   'partition',
   'relay',
   'tail',

@@ -16,6 +16,7 @@ import { relay, tail } from './forwarding.ts';
 import { checkFrame } from './frame.ts';
 import { InferredPremises } from './inferred.ts';
 import { lagging } from './lagging.ts';
+import { numbered } from './numbered.ts';
 import { ownMessagesStay } from './own-messages.ts';
 import { partition } from './partition.ts';
 import { split } from './product.ts';
@@ -101,6 +102,7 @@ function argue(step: Step): Accounted {
     .with({ kind: 'split' }, () => split(step))
     .with({ kind: 'partition' }, (names) => partition(step, names))
     .with({ kind: 'protocol' }, (witness) => protocol(step, witness))
+    .with({ kind: 'numbered' }, (names) => numbered(step, names))
     .with({ kind: 'relay' }, () => relay(step))
     .with({ kind: 'tail' }, () => tail(step))
     .with({ kind: 'lagging' }, () => lagging(step))

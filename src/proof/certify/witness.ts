@@ -157,6 +157,7 @@ const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
     carriers: list(numberedFacts),
   }),
   z.object({ kind: z.literal('split') }),
+  z.object({ kind: z.literal('numbered'), counter: name, keys, elsewhere: list(numberedFacts) }),
   z.object({ kind: z.literal('relay') }),
   z.object({ kind: z.literal('tail') }),
   z.object({ kind: z.literal('lagging') }),
@@ -196,6 +197,7 @@ export type Argument =
   | Flushed
   | CarriedKey
   | { readonly kind: 'split' }
+  | Numbered
   | { readonly kind: 'relay' }
   | { readonly kind: 'tail' }
   | { readonly kind: 'lagging' }
@@ -256,6 +258,15 @@ export interface CarriedKey {
   readonly counter: string;
   readonly keyed: readonly KeyedFacts[];
   readonly carriers: readonly NumberedFacts[];
+}
+
+/** A cut whose one forward has a number from `counter`. `keys` has the number of each moved name. */
+export interface Numbered {
+  readonly kind: 'numbered';
+  readonly counter: string;
+  readonly keys: Keys;
+  /** The channels and the relations of other roles through which the numbers come back. */
+  readonly elsewhere: readonly NumberedFacts[];
 }
 
 /**

@@ -49,6 +49,20 @@ export function copiesOf(components: readonly Component[], sources: readonly Pla
   return [...places.values()];
 }
 
+/** A place of one number, which is a column. */
+type NumberPlace = Omit<Place, 'terms'> & { readonly number: number };
+
+/** Like `copiesOf`, for one value that stays a column of its own. */
+export function numbersFrom(
+  components: readonly Component[],
+  sources: readonly NumberPlace[],
+): readonly NumberPlace[] {
+  const places = sources.map(({ role, name, number }) => ({ role, name, terms: [number] }));
+  return copiesOf(components, places).flatMap(({ role, name, terms: [number] }) =>
+    typeof number === 'number' ? [{ role, name, number }] : [],
+  );
+}
+
 /** Returns the role that owns a name in a component, or null if the name is a channel. */
 export function ownerOf(component: Component, name: string): string | null {
   return relationOf(component, name) === null ? null : component.role.name;
