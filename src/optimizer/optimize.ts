@@ -15,7 +15,6 @@ import { withParameters } from '../language/ir/constant.ts';
 import { planProblems } from '../language/plan/check.ts';
 import type { PlanDocument, UncheckedPlan } from '../language/plan/document.ts';
 import { survivalOf } from '../language/plan/survival.ts';
-import { maximizesThroughput } from '../language/plan/wording.ts';
 import { type Checked, loadProgram } from '../language/syntax/load.ts';
 import { withCertificate } from '../proof/certify/chain.ts';
 import type { StepCertificate } from '../proof/certify/proof.ts';
@@ -36,6 +35,7 @@ import { checkLaws } from './lattice/check.ts';
 import type { ServiceSpace } from './rewrite/services.ts';
 import { alternativesOf } from './search/alternatives.ts';
 import { assumedBy, bestCheckedPlan, type CheckedPlan } from './search/certified.ts';
+import { type Attempt, type Solved, withOrWithoutBuckets } from './search/fixed-or-movable.ts';
 import { type Found, PlanSearch } from './search/plan-search.ts';
 import { allowsFixed, hasRequirements, type OptimizeRequest, report } from './search/request.ts';
 
@@ -83,35 +83,25 @@ export async function optimize(
     if (hasErrors(laws)) return err(laws);
     const inCores = { ...request, machinesMax: machines && machines * layout.cores };
     const solveFor = (program: Checked, fixed: boolean) =>
-      solve(
+      searchAndCertify(
         program,
         { ...layout, machines },
         { ...inCores, source: program.source, fixed },
         solver,
       );
-    const first = await solveFor(checked, allowsFixed(request));
-    const triesFixed = checked !== loaded.value && mayGainWithoutBuckets(first, request);
-    const fixed = triesFixed ? await solveFor(loaded.value, true) : null;
-    if (fixed?.kind !== 'ok') {
-      return first.kind === 'err' ? first : ok(await complete(first.value, solver));
-    }
-    if (first.kind === 'err') return ok(await complete(fixed.value, solver));
-    return ok(await completeBetter(first.value, fixed.value, solver));
+    const mayChoose = checked !== loaded.value && request.movable !== true;
+    const chosen = mayChoose
+      ? await withOrWithoutBuckets(loaded.value, (fixed) =>
+          solveFor(fixed ? loaded.value : checked, fixed),
+        )
+      : await solveFor(checked, allowsFixed(request));
+    return chosen.kind === 'err' ? chosen : ok(await complete(chosen.value, solver));
   } finally {
     await solver.dispose();
   }
 }
 
-/** A search, with its best certified plan. */
-interface Solved {
-  readonly best: CheckedPlan;
-  readonly search: PlanSearch;
-  readonly request: OptimizeRequest;
-}
-
-type Attempt = Result<Solved, readonly Diagnostic[]>;
-
-async function solve(
+async function searchAndCertify(
   checked: Checked,
   limit: Omit<Cluster, 'spares'>,
   request: OptimizeRequest,
@@ -121,30 +111,6 @@ async function solve(
   if (search.kind === 'err') return search;
   const best = await bestCheckedPlan(search.value, request, solver);
   return best.kind === 'err' ? best : ok({ best: best.value, search: search.value, request });
-}
-
-/** Buckets keep the rules from dividing a role, so only a plan with groups loses nothing by them. */
-function mayGainWithoutBuckets(withBuckets: Attempt, request: OptimizeRequest): boolean {
-  if (request.movable || request.signal?.aborted || request.searchSignal?.aborted) return false;
-  if (withBuckets.kind === 'err') return request.alternative !== undefined;
-  return withBuckets.value.best.document.plan.groups === undefined;
-}
-
-/** A plan gives up its buckets only for a gain beyond the model's error (ADR 64). */
-async function completeBetter(movable: Solved, fixed: Solved, solver: Solver): Promise<Optimized> {
-  const [kept, free] = [movable.best, fixed.best];
-  const { machines, predicted } = kept.document.plan;
-  const { plan, cost, trace } = free.document;
-  const { tolerance } = fixed.request.model;
-  const isBetter =
-    maximizesThroughput(cost) || !free.extracted.reached
-      ? plan.predicted.throughput > predicted.throughput * (1 + tolerance)
-      : !kept.extracted.reached || plan.machines < machines;
-  // Whatever else blocks a rewrite, the buckets no longer do, so the advice is that of the fixed plan.
-  if (trace.length === 0 || !isBetter) return complete(movable, solver, fixed);
-  const result = await complete(fixed, solver);
-  const withBuckets = { machines, throughput: predicted.throughput };
-  return { ...result, document: { ...result.document, withBuckets } };
 }
 
 /** Clients and leaders may be anywhere, so any message may cross between zones. */
@@ -166,8 +132,8 @@ function forSearch(request: OptimizeRequest): OptimizeRequest {
 }
 
 /** Adds the alternatives, the advice, the placement and the certificate to a checked plan. */
-async function complete(solved: Solved, solver: Solver, advised = solved): Promise<Optimized> {
-  const { best, search, request } = solved;
+async function complete(solved: Solved, solver: Solver): Promise<Optimized> {
+  const { best, search, request, withoutBuckets = solved } = solved;
   const { document: found, links: _, ...result } = best;
   const { original, services } = search.expansions;
   assertWellFormed(best);
@@ -177,7 +143,7 @@ async function complete(solved: Solved, solver: Solver, advised = solved): Promi
     ...requirementsOf(best, search, request),
     ...(!isAlternative && {
       alternatives: await runTimeSliced(alternativesOf(best), search.request.signal),
-      ...(await adviceFor(advised.best, advised.search, solver)),
+      ...(await adviceFor(withoutBuckets.best, withoutBuckets.search, solver)),
     }),
     search: request.signal?.aborted ? { ...found.search, stop: 'interrupted' } : found.search,
   };

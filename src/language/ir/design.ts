@@ -7,13 +7,14 @@
 import type { Expression } from './expression.ts';
 import { type Keys, keyExpression } from './partition-key.ts';
 import type { Channel, Program, Role } from './program.ts';
+import { onceChannels } from './schema.ts';
 
 export interface ServiceDesign {
   /** True if batchers in front of the log put many commands into one slot. */
   readonly isBatched: boolean;
   /** The key of each input and relation, which gives its bucket. Null if the role has one bucket. */
   readonly keys: Keys | null;
-  /** True if several groups divide the buckets. It needs keys. */
+  /** True if several groups divide the keys. With neither a log nor buckets, they are partitions. */
   readonly hasGroups: boolean;
   /** The requests that travel in markers, which one replica executes. */
   readonly reads?: readonly string[];
@@ -28,10 +29,17 @@ export type Design = Readonly<Record<string, ServiceDesign>>;
 /** The name of the log of a service that has none. */
 export const noLog = 'no log';
 
-/** Returns the roles that have a design: the replicated ones, or else the first sequential one. */
-export function servicesOf({ roles }: Program): readonly Role[] {
+/**
+ * Returns the roles that have a design: the replicated ones, or else the first sequential one and the
+ * first with sessions.
+ */
+export function servicesOf(program: Program): readonly Role[] {
+  const { roles } = program;
   const replicated = roles.filter(({ log }) => log !== undefined);
-  return replicated.length > 0 ? replicated : roles.filter((role) => role.sequential).slice(0, 1);
+  if (replicated.length > 0) return replicated;
+  const withSessions = roles.find(({ name }) => onceChannels(program, name).length > 0);
+  const firsts = new Set([roles.find(({ sequential }) => sequential), withSessions]);
+  return [...firsts].filter((role) => role !== undefined);
 }
 
 /** Returns the design that adds only the buckets. With `keys`, the program has one role. */

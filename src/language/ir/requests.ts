@@ -7,6 +7,8 @@ export interface RequestHolder {
   readonly name: string;
   readonly client: number;
   readonly id: KeyTerm;
+  /** Where a table of a filter has the key of the request, if it does. */
+  readonly key?: KeyTerm;
 }
 
 /** A filter that compares each request with the latest one of its client. */

@@ -251,7 +251,7 @@ const schema: z.ZodType<PlanDocument> = z.object({
   plan: deployment.extend({ channels: z.array(channel), placement }),
   measured: z.array(measuredPlan).exactOptional(),
   breakEvenClients: count.exactOptional(),
-  withBuckets: frontierPoint.exactOptional(),
+  leavesOutBuckets: z.literal(true).exactOptional(),
   frontier: z.array(frontierPoint),
   trace: z.array(step),
   declined: z.array(declined),

@@ -6,7 +6,7 @@ import { printClause } from '../ir/print/clause.ts';
 import { printExpression } from '../ir/print/expression.ts';
 import type { Channel, Program, Role } from '../ir/program.ts';
 import { channelNamed, inboundChannels, roleNamed } from '../ir/schema.ts';
-import { groupKeyOf, groupsOf, membersOf, partitionsOf } from '../ir/size.ts';
+import { familyOf, groupKeyOf, groupsOf, membersOf, partitionsOf } from '../ir/size.ts';
 import { typeOf } from '../ir/typing.ts';
 import type {
   BrokenDependencyText,
@@ -53,7 +53,7 @@ export function describeGroups(program: Program, design: Design): readonly Repli
   if (written === undefined) return [];
   return written.roles.flatMap(({ name: role, log }) => {
     const { isBatched = false, hasGroups, keys, reads } = designOf(design, role) ?? {};
-    if (log === undefined && !hasGroups) return [];
+    if (log === undefined && familyOf(program, role) === null) return [];
     const routes = inboundChannels(written, role).flatMap((channel) =>
       routeOf(channel, (hasGroups && keys) || {}),
     );

@@ -56,8 +56,8 @@ export interface PlanDocument {
   readonly measured?: readonly MeasuredPlan[];
   /** The fewest concurrent requests with which the plan beats the original. Absent if it never does. */
   readonly breakEvenClients?: number;
-  /** The best plan that `apply` can change, if this one has left out the buckets to beat it. */
-  readonly withBuckets?: FrontierPoint;
+  /** True if the search chose to leave out the buckets, so that `apply` cannot change the plan. */
+  readonly leavesOutBuckets?: true;
   /** The Pareto front of machines against throughput, by ascending machines. */
   readonly frontier: readonly FrontierPoint[];
   /** The rewrites that lead from the original to the plan, in order. */

@@ -16,6 +16,7 @@ import {
 } from '../ir/clause.ts';
 import { replaceClause } from '../ir/edit.ts';
 import { type Expression, int, variable, variablesOf, WILDCARD } from '../ir/expression.ts';
+import { undefinedCase } from '../ir/partial-operations.ts';
 import { boundBy } from '../ir/pattern.ts';
 import type { Program } from '../ir/program.ts';
 import { channelNamed } from '../ir/schema.ts';
@@ -67,7 +68,9 @@ function lowerDefault(expansion: Expansion, role: string, clause: Clause, over: 
   });
   // A default must be defined for every group, also for one that has values.
   const bindings = columns
-    .filter(({ isKey }) => !isKey)
+    .filter(
+      ({ isKey, value }) => !isKey && undefinedCase(expansion.program, value, () => false) !== null,
+    )
     .map(({ value }): Literal => ({ kind: 'bind', variable: claimName('unused', taken), value }));
   const group = holds(over.relation, over.args);
   const withoutDefaults = args.map((arg) =>

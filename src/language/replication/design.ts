@@ -10,6 +10,12 @@ export interface Family {
   readonly groups: string;
 }
 
+/** A role with sessions whose partitions divide its keys. `parts` is the parameter for their number. */
+export interface PartitionedRole {
+  readonly role: string;
+  readonly parts: string;
+}
+
 /** The parts of a batched log. */
 export interface ServiceParts {
   /** The replicated role, which hosts the replicas. */

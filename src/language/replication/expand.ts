@@ -16,9 +16,9 @@ import { onceChannels } from '../ir/schema.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
 import { lowerDefaults, splitSums } from './aggregates.ts';
 import { type Bucketing, Buckets, type bucketTemplates } from './buckets.ts';
-import type { Family, ServiceParts } from './design.ts';
+import type { Family, PartitionedRole, ServiceParts } from './design.ts';
 import { declaredNames, Expansion, type Module } from './expansion.ts';
-import { inGroups } from './groups.ts';
+import { inGroups, inPartitions } from './groups.ts';
 import { addRejection, addSpecificationGate, canFaultInHost } from './limits.ts';
 import { addLoopback } from './loopback.ts';
 import { addSessions } from './once.ts';
@@ -60,6 +60,7 @@ export interface Expanded {
   /** One entry for each role that has batchers. */
   readonly services: readonly ServiceParts[];
   readonly families: readonly Family[];
+  readonly partitioned: readonly PartitionedRole[];
   readonly movable: readonly MovableRole[];
   /** The channels on which the delays of replicated roles expire, with the relation of each. */
   readonly expiries: ReadonlyMap<string, string>;
@@ -83,6 +84,7 @@ export function expand(
   const withSessions = written.roles.filter(({ name }) => onceChannels(written, name).length > 0);
   const replicated = written.roles.filter(({ log }) => replicates && log !== undefined);
   const suffixOf = (role: Role): string => (withSessions.length > 1 ? `_${role.name}` : '');
+  const keysOf = (role: string) => designOf(design, role)?.keys ?? {};
   const errorOf = (role: Role): string => sessionChannelNames.error + suffixOf(role);
 
   for (const role of written.roles.filter(({ log }) => !replicates && log !== undefined)) {
@@ -106,6 +108,8 @@ export function expand(
       const sessions = withSessions.includes(role)
         ? addSessions(expansion, role.name, template('sessions'), options)
         : null;
+      if (bucketing === undefined && hasGroups)
+        inPartitions(expansion, role.name, keysOf(role.name));
       if (bucketing === undefined) return [];
       const state = namesOf(role.relations).filter((name) => isCarried(role, name));
       return [
@@ -164,7 +168,7 @@ export function expand(
   // These come last, so that the logs have the same names as in the original.
   for (const options of members) addMemberBuckets(expansion, options, template('delays'));
   for (const family of expansion.families) {
-    expansion.program = inGroups(expansion, family, designOf(design, family.role)?.keys ?? {});
+    expansion.program = inGroups(expansion, family, keysOf(family.role));
   }
   // Lemmas describe the clauses as they were written.
   const roles = expansion.program.roles.map(
@@ -216,6 +220,7 @@ export function finishExpansion(expansion: Expansion): Expanded {
     declarations: spans,
     services,
     families: expansion.families,
+    partitioned: expansion.partitioned,
     movable: expansion.movable,
     expiries: expansion.expiries,
   };

@@ -13,7 +13,7 @@ import { namesIn } from '../ir/names.ts';
 import type { Display, Program, Role } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import type { Column, Type } from '../ir/type.ts';
-import type { Family, ServiceParts } from './design.ts';
+import type { Family, PartitionedRole, ServiceParts } from './design.ts';
 import {
   type ClauseMap,
   mapClause,
@@ -82,6 +82,7 @@ export class Expansion {
   readonly movable: MovableRole[] = [];
   readonly services: ServiceParts[] = [];
   readonly families: Family[] = [];
+  readonly partitioned: PartitionedRole[] = [];
   readonly faultTests: FaultTest[] = [];
   readonly #taken: Set<string>;
   readonly #parameters: ReadonlySet<string>;

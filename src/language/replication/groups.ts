@@ -1,7 +1,8 @@
-/** Makes a replicated role, its log and any batchers a family of groups, which divide the buckets. */
+/** Divides a service by key: into groups with their logs and batchers, or into partitions of one member. */
 
 import { at } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/digest.ts';
+import { camelCase } from '../../base/unused-name.ts';
 import { groupExpression } from '../ir/buckets.ts';
 import { atomOf, type Literal } from '../ir/clause.ts';
 import { routeOf } from '../ir/design.ts';
@@ -34,6 +35,28 @@ export function inGroups(expansion: Expansion, family: Family, keys: Keys): Prog
     channels: program.channels.map(routed),
     invariants: program.invariants.filter((each) =>
       each.scope === 'now' ? !spansGroups(each, keys) : !added.has(each.name),
+    ),
+  };
+}
+
+/**
+ * Partitions a role that has neither a log nor buckets, and gives each partition its own sessions.
+ * Unlike groups, partitions restart together, so their state may be volatile.
+ */
+export function inPartitions(expansion: Expansion, role: string, keys: Keys): void {
+  const parts = expansion.addParameter(camelCase(role, 'partitions'), 2);
+  expansion.change(role, () => ({ parts: { kind: 'parameter', name: parts } }));
+  expansion.partitioned.push({ role, parts });
+  const { program } = expansion;
+  const routed = (channel: Channel): Channel => {
+    const key = routeOf(channel, keys);
+    return channel.to === role ? { ...channel, route: key.length > 0 ? key : [int(0)] } : channel;
+  };
+  expansion.program = {
+    ...program,
+    channels: program.channels.map(routed),
+    invariants: program.invariants.filter(
+      (each) => each.scope !== 'now' || !spansGroups(each, keys),
     ),
   };
 }

@@ -110,10 +110,12 @@ export function whyNotWithoutLog(
   written: Program,
   role: Role,
   { isBatched, keys }: ServiceDesign,
+  hasBuckets: boolean,
 ): string | null {
   if (isBatched) return `\`${role.name}\` has no log that could order batches`;
   if (keys === null) return null;
   if (!isOneNode(written, role.name)) return `\`${role.name}\` has several members or partitions`;
+  if (!hasBuckets) return null;
   const inner = innerChannels(written).find(isStrict);
   if (inner !== undefined)
     return `\`${inner.name}\` has flags, so \`${role.name}\` moves as a whole`;

@@ -166,15 +166,19 @@ export function contractOf(
 }
 
 /** A program whose services are expanded by a design. */
-export interface Designed extends Checked, Pick<Expanded, 'services' | 'families' | 'movable'> {
+export interface Designed
+  extends Checked,
+    Pick<Expanded, 'services' | 'families' | 'partitioned' | 'movable'> {
   readonly design: Design;
 }
 
-/** Returns the expansion of a design with the numbers of batchers and groups that `plan` has. */
-export function withCountsOf(plan: Program, { program, services, families }: Designed): Program {
+/** Returns the expansion of a design with the numbers of batchers, groups and partitions of `plan`. */
+export function withCountsOf(plan: Program, designed: Designed): Program {
+  const { program, services, families, partitioned } = designed;
   const free = [
     ...services.map(({ batchers }) => batchers),
     ...families.map(({ groups }) => groups),
+    ...partitioned.map(({ parts }) => parts),
   ];
   const counts = [...parameterValues(plan)].filter(([name]) => free.includes(name));
   return withParameters(program, Object.fromEntries(counts));
@@ -190,10 +194,13 @@ export function withDesign(
   buckets: ReturnType<typeof bucketsOf> = bucketsOf(checked.written, design),
 ): Result<Designed, string> {
   const { written, library, writtenSpans } = checked;
-  const misfit = whyDesignMisfits(written, design);
+  const canMove = library.templates.has('handover');
+  const bucketed = canMove && buckets.kind === 'ok' && { buckets: buckets.value };
+  const misfit = whyDesignMisfits(written, design, bucketed !== false);
   if (misfit !== null) return err(misfit);
-  if (!library.templates.has('handover')) return err('its text lacks the templates of moves');
-  const bucketed = buckets.kind === 'ok' && { buckets: buckets.value };
+  if (!canMove && Object.values(design).every(({ hasGroups }) => !hasGroups)) {
+    return err('its text lacks the templates of moves');
+  }
   const expanded = expand(written, library, { replicates: true, design, ...bucketed });
   for (const [channel, relation] of expanded.expiries) {
     const role = defined(channelNamed(expanded.program, channel), 'it was added').from;
@@ -204,9 +211,9 @@ export function withDesign(
   }
   const program = { ...expanded.program, name: checked.program.name, written };
   validateProgram(program);
-  const { services, families, movable } = expanded;
+  const { services, families, partitioned, movable } = expanded;
   const spans = spansAfter(expanded, writtenSpans);
-  return ok({ ...checked, design, services, families, movable, program, spans });
+  return ok({ ...checked, design, services, families, partitioned, movable, program, spans });
 }
 
 /** Expands the direct design, in which each role keeps all its facts in one bucket. */
@@ -216,7 +223,7 @@ export function expandWithoutKeys(checked: Checked): Designed {
   return designed.value;
 }
 
-function whyDesignMisfits(written: Program, design: Design): string | null {
+function whyDesignMisfits(written: Program, design: Design, hasBuckets: boolean): string | null {
   const hidden = written.functions.find(({ name }) => builtinsOfBatching.includes(name));
   for (const [name, service] of Object.entries(design)) {
     const role = roleNamed(written, name);
@@ -224,7 +231,7 @@ function whyDesignMisfits(written: Program, design: Design): string | null {
       return `\`${name}\` is not a replicated role`;
     }
     if (role.log === undefined) {
-      const obstacle = whyNotWithoutLog(written, role, service);
+      const obstacle = whyNotWithoutLog(written, role, service, hasBuckets);
       if (obstacle !== null) return obstacle;
     }
     if (hidden !== undefined && service.isBatched) {

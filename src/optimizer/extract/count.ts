@@ -1,10 +1,10 @@
-/** The numbers of batchers and groups, which `service-counts.ts` solves. */
+/** The numbers of batchers, groups and partitions with sessions, which `service-counts.ts` solves. */
 
 import { defined } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
 import type { Keys } from '../../language/ir/partition-key.ts';
 import { channelNamed, isRequest } from '../../language/ir/schema.ts';
-import type { Family, ServiceParts } from '../../language/replication/design.ts';
+import type { Family, PartitionedRole, ServiceParts } from '../../language/replication/design.ts';
 import { type Arrival, type Count, type Measured, roleLoads } from './component-load.ts';
 import { busiestGroupShare, busiestShare } from './skew.ts';
 
@@ -23,6 +23,15 @@ export function groupCount(
   const byBucket = busiestGroupShare(commandsByBucket);
   const shareOf = (count: number): number => Math.max(byKey(count), byBucket(count));
   return { parameter: groups, min: 2, role: null, shareOf };
+}
+
+export function partitionCount(
+  measured: Measured,
+  { role, parts }: PartitionedRole,
+  keys: Keys,
+): Count {
+  const load = defined(roleLoads(measured).get(role), 'a role has a load');
+  return { parameter: parts, min: 2, role, shareOf: busiestShare(load, keys) };
 }
 
 export function batcherCount(

@@ -9,10 +9,10 @@ import type { RejectedRewrite } from '../../base/search-record.ts';
 import { commandsByBucket } from '../../engine/sim/profile/bucket-load.ts';
 import { measureWorkload } from '../../engine/sim/profile/measure-workload.ts';
 import type { MeasuredLoad } from '../../engine/sim/profile/profiler.ts';
-import { BUCKETS_RULE, type Design } from '../../language/ir/design.ts';
+import { BUCKETS_RULE, type Design, servicesOf } from '../../language/ir/design.ts';
 import type { Keys } from '../../language/ir/partition-key.ts';
 import type { Program } from '../../language/ir/program.ts';
-import { isReplicated } from '../../language/ir/schema.ts';
+import { isReplicated, onceChannels } from '../../language/ir/schema.ts';
 import { bucketsOf } from '../../language/replication/movable.ts';
 import { type Checked, type Designed, withDesign } from '../../language/syntax/load.ts';
 import type { Solver } from '../../proof/smt/solver.ts';
@@ -20,7 +20,7 @@ import { withBusiestMembers } from '../extract/busiest-members.ts';
 import { groupTime, withAmortizedCheckpoints } from '../extract/checkpoints.ts';
 import { type Measured, roleLoads } from '../extract/component-load.ts';
 import { batchesInputs } from '../extract/cost-model.ts';
-import { batcherCount, groupCount } from '../extract/count.ts';
+import { batcherCount, groupCount, partitionCount } from '../extract/count.ts';
 import { checkedPrediction } from '../extract/predict.ts';
 import { heaviestShare } from '../extract/skew.ts';
 import {
@@ -86,7 +86,8 @@ export async function expandDesigns(
   const measured = pricedProfile(program, found.value, request);
   const costs = checkedPrediction(measured, model);
   if (costs.kind === 'err') return costs;
-  const rules = ((isReplicated(written) || canMove(checked)) && request.serviceRules) || [];
+  const hasDesigns = servicesOf(written).some(({ name }) => needsDesign(checked, name));
+  const rules = (hasDesigns && request.serviceRules) || [];
   const services = await saturateServices(written, rules, {
     solver,
     limits,
@@ -145,7 +146,7 @@ class Expander {
   successorsOf(before: Expansion): readonly Successor[] {
     const first = before.terms.findLastIndex((term) => stepsOf(term).length > 0);
     return before.terms.flatMap((current, index) => {
-      if (index < first) return [];
+      if (index < first || !needsDesign(before.checked, current.role)) return [];
       const candidates = at(this.#services, index);
       // Of two keys, the one with less skew is never worse.
       const ofGroups = current.design.keys ?? this.#keysBySkew(candidates)[0];
@@ -192,7 +193,7 @@ class Expander {
     terms: readonly ServiceTerm[],
   ): Promise<Omit<Expansion, 'step'> | string> {
     const request = this.#request;
-    const { program, design, families, services } = checked;
+    const { program, design, families, partitioned, services } = checked;
     report(request, 'measure', `${program.name}, ${shapeName(labelsOf({ terms }))}`);
     const saturates = hasTicks(this.#original.profile);
     const hasBursts = batchesInputs(request.model) && services.length > 0;
@@ -209,6 +210,7 @@ class Expander {
         const commands = commandsByBucket(program, family.groups, request.functions);
         return groupCount(measured, family, design[family.role]?.keys ?? {}, commands);
       }),
+      ...partitioned.map((each) => partitionCount(measured, each, design[each.role]?.keys ?? {})),
       ...services.map((parts) => batcherCount(measured, parts)),
     ];
     return { ...measured, counts, checked, terms, design };
@@ -230,6 +232,12 @@ class Expander {
 /** Checks whether a program can have buckets. One without a log needs their templates in its text. */
 function canMove({ written, library }: Checked): boolean {
   return library.templates.has('handover') && bucketsOf(written, {}).kind === 'ok';
+}
+
+/** The flat rules can partition a role that has no log, buckets or sessions. */
+function needsDesign(checked: Checked, role: string): boolean {
+  const { written } = checked;
+  return isReplicated(written) || canMove(checked) || onceChannels(written, role).length > 0;
 }
 
 function hasTicks({ saturation }: MeasuredLoad): boolean {

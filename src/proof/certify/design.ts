@@ -41,18 +41,19 @@ export async function certifyDesign(
   if (problem !== null) return withoutChecks('failed', problem);
   const proof = new Proof();
   const others: Promise<StepCertificate>[] = [];
-  const { services, families, movable } = designed.value;
+  const { services, families, partitioned, movable } = designed.value;
   const keysOf = (role: string): Keys => designOf(design, role)?.keys ?? {};
   for (const role of movable) claimBuckets(proof, after, role, keysOf(role.name));
   for (const parts of services) {
     claimBatching(proof, after, parts);
     if (parts.reads.length > 0) claimReadsKeepState(proof, after, parts);
   }
-  for (const family of families) {
-    const { role } = family;
-    claimGroups(proof, after, family, keysOf(role));
+  for (const family of families) claimGroups(proof, after, family, keysOf(family.role));
+  for (const divided of [...families, ...partitioned]) {
+    const { role } = divided;
+    const part = 'parts' in divided ? 'partition' : 'group';
     proof.assume(
-      `clients send each request to \`${role}\`, and its retries, to the group of its key`,
+      `clients send each request to \`${role}\`, and its retries, to the ${part} of its key`,
     );
     // Each group has its own sessions, so none hears of a client's requests to the others.
     if (onceChannels(original.written, role).length > 0) {

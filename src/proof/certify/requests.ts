@@ -204,13 +204,17 @@ export class RequestArgument implements Unshared {
     const receiver = channelNamed(before, name)?.to ?? this.#role.name;
     const reader = defined(roleNamed(before, receiver), 'a channel has a receiver');
     const tick = new Tick(before, reader, () => null);
-    const { keys, routes } = this.#requests;
-    if (!Object.hasOwn(keys, name) && !routes.has(name)) return null;
-    const key = routes.get(name) ?? this.#evaluate(tick, name, keys[name] ?? []);
+    const { keys, routes, holders } = this.#requests;
+    const inRow = holders.find((each) => each.name === name)?.key;
+    const listed = Object.hasOwn(keys, name) ? keys[name] : inRow === undefined ? null : [inRow];
+    const key = routes.get(name) ?? (listed && this.#evaluate(tick, name, listed));
+    if (!key) return null;
     const requestIn = this.#requestIn(tick, name);
     const isAtHome: FactSet = (fact) => smt.equal(partitionOf(key(fact)), homeOf(requestIn(fact)));
     const { fact, merged } = arbitraryFact(tick.columns(name));
-    demand(!mentions(isAtHome(fact), merged), `\`${name}\` merges different requests`);
+    // The merge of a table keeps one of its rows (`#checkMerge`).
+    const isKept = this.tables.includes(name) || !mentions(isAtHome(fact), merged);
+    demand(isKept, `\`${name}\` merges different requests`);
     return isAtHome;
   }
 

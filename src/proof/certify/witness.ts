@@ -67,7 +67,7 @@ const keyTerm = z.union([column, expression]);
 const keys = byName(list(keyTerm));
 
 const requests: z.ZodType<Requests> = z.object({
-  holders: list(z.object({ name, client: column, id: keyTerm })),
+  holders: list(z.object({ name, client: column, id: keyTerm, key: keyTerm.exactOptional() })),
   filter: z
     .object({
       arrivals: list(name),

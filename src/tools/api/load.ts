@@ -137,7 +137,14 @@ function baseOf(
   plan: Program,
 ): Result<Designed, string> {
   if (design === undefined)
-    return ok({ ...original, design: {}, services: [], families: [], movable: [] });
+    return ok({
+      ...original,
+      design: {},
+      services: [],
+      families: [],
+      partitioned: [],
+      movable: [],
+    });
   const designed = withDesign(original, design);
   if (designed.kind === 'err') return designed;
   return ok({ ...designed.value, program: withCountsOf(plan, designed.value) });

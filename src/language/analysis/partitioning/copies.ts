@@ -11,7 +11,7 @@ import { type Expression, WILDCARD } from '../../ir/expression.ts';
 import { columnsOfKey, type KeyTerm, keyColumn } from '../../ir/partition-key.ts';
 import { type Component, readsOf, relationOf } from '../component.ts';
 
-/** Where the facts of a name have the values. Each term is a column, or the first component of one. */
+/** Where the facts of a name have the values. Each term is a column, or a component of one. */
 export interface Place {
   /** The role of a relation, or null for a channel. */
   readonly role: string | null;
@@ -88,7 +88,9 @@ export function valuesAt(
 ): readonly Expression[] {
   return terms.map((term) => {
     const column = at(args, at(columnsOfKey(term), 0));
-    return typeof term === 'number' ? column : firstOf(column);
+    return typeof term !== 'number' && term.kind === 'component'
+      ? itemOf(column, term.index)
+      : column;
   });
 }
 
@@ -104,16 +106,19 @@ export function isSameValue(one: Expression, other: Expression): boolean {
   return one.kind !== 'wildcard' && canonicalJson(one) === canonicalJson(other);
 }
 
-function firstOf(of: Expression): Expression {
+function itemOf(of: Expression, index: number): Expression {
   if (of.kind === 'wildcard') return of;
-  return of.kind === 'tuple' ? at(of.items, 0) : { kind: 'component', of, index: 0 };
+  return of.kind === 'tuple' ? (of.items[index] ?? WILDCARD) : { kind: 'component', of, index };
 }
 
 function placesInHead(component: Component, clause: Clause, values: readonly Expression[]) {
   const termsFor = (value: Expression): readonly KeyTerm[] =>
     headColumns(clause).flatMap((arg, column): KeyTerm[] => {
       if (isSameValue(arg, value)) return [column];
-      return isSameValue(firstOf(arg), value) ? [firstOf(keyColumn(column))] : [];
+      const written = arg.kind === 'tuple' ? [...arg.items.keys()] : [];
+      const indices = value.kind === 'component' ? [value.index, ...written] : written;
+      const index = indices.find((each) => isSameValue(itemOf(arg, each), value));
+      return index === undefined ? [] : [itemOf(keyColumn(column), index)];
     });
   let choices: (readonly KeyTerm[])[] = [[]];
   for (const value of values) {

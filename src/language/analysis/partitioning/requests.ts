@@ -116,8 +116,24 @@ function partitioningBy(component: Component, candidate: Candidate): RequestPart
   if (filter === undefined) return null;
   return {
     policy: Object.fromEntries([...keys].map(([name, column]) => [name, [column]])),
-    requests: { holders: [...holders.values()], filter },
+    requests: { holders: withKeysInRows(component, candidate, tables), filter },
   };
+}
+
+/** A table may keep a request's key inside a tuple, and look up other facts by it. */
+function withKeysInRows(
+  component: Component,
+  { holders, keys }: Candidate,
+  tables: readonly string[],
+) {
+  const sources = requestChannels(component).map(({ name, client, id }) => {
+    return { role: null, name, terms: [client, id, keys.get(name) ?? id] };
+  });
+  const places = copiesOf([component], sources).filter(({ name }) => tables.includes(name));
+  return [...holders.values()].map((holder): RequestHolder => {
+    const key = places.find(({ name }) => name === holder.name)?.terms[2];
+    return key === undefined ? holder : { ...holder, key };
+  });
 }
 
 /** Checks that the keyed atoms of a clause are linked by equal keys and by equal requests. */

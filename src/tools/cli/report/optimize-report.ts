@@ -296,10 +296,9 @@ function rewritesText({ trace, declined }: PlanDocument, verbose: boolean): stri
 
 /** Says what buckets cost a plan without a log, if it has left them out or has nothing else. */
 function bucketTexts(document: PlanDocument): readonly string[] {
-  const { plan, original, logs = [], directory, withBuckets } = document;
-  if (withBuckets !== undefined) {
-    const slower = rate(withBuckets.throughput);
-    return [`left out, so \`apply\` cannot change the plan; --movable keeps them, at ${slower}`];
+  const { plan, original, logs = [], directory, leavesOutBuckets } = document;
+  if (leavesOutBuckets) {
+    return ['left out for this gain, so `apply` cannot change the plan; --movable keeps them'];
   }
   const loss = Math.round(100 * (1 - plan.predicted.throughput / original.predicted.throughput));
   if (directory === undefined || logs.length > 0 || isChanged(document) || loss < 1) return [];
