@@ -57,8 +57,19 @@ export interface Optimized extends Found {
  * costed.
  */
 export async function optimize(
-  given: OptimizeRequest,
+  request: OptimizeRequest,
 ): Promise<Result<Optimized, readonly Diagnostic[]>> {
+  const solver = createSolver();
+  try {
+    const solved = await solve(request, solver);
+    return solved.kind === 'err' ? solved : ok(await complete(solved.value, request, solver));
+  } finally {
+    await solver.dispose();
+  }
+}
+
+/** Returns the best certified plan. The advice calls this too, so its figures are what users get. */
+async function solve(given: OptimizeRequest, solver: Solver): Promise<Attempt> {
   report(given, 'load', given.source.name);
   const loaded = loadProgram(given.source, { set: given.set ?? {} });
   if (loaded.kind === 'err') return loaded;
@@ -76,29 +87,17 @@ export async function optimize(
   if (shortage !== null) return err([shortage]);
 
   // The solver takes a second to start, so start it while the program is being measured.
-  const solver = createSolver();
   void solver.warm();
-  try {
-    const laws = await checkLaws(checked, solver, request.functions, request.signal);
-    if (hasErrors(laws)) return err(laws);
-    const inCores = { ...request, machinesMax: machines && machines * layout.cores };
-    const solveFor = (program: Checked, fixed: boolean) =>
-      searchAndCertify(
-        program,
-        { ...layout, machines },
-        { ...inCores, source: program.source, fixed },
-        solver,
-      );
-    const mayChoose = checked !== loaded.value && request.movable !== true;
-    const chosen = mayChoose
-      ? await withOrWithoutBuckets(loaded.value, (fixed) =>
-          solveFor(fixed ? loaded.value : checked, fixed),
-        )
-      : await solveFor(checked, allowsFixed(request));
-    return chosen.kind === 'err' ? chosen : ok(await complete(chosen.value, solver));
-  } finally {
-    await solver.dispose();
-  }
+  const laws = await checkLaws(checked, solver, request.functions, request.signal);
+  if (hasErrors(laws)) return err(laws);
+  const inCores = { ...request, machinesMax: machines && machines * layout.cores };
+  const search = (fixed: boolean): Promise<Attempt> => {
+    const program = fixed ? loaded.value : checked;
+    const each = { ...inCores, source: program.source, fixed };
+    return searchAndCertify(program, { ...layout, machines }, each, solver);
+  };
+  const mayChoose = checked !== loaded.value && request.movable !== true;
+  return mayChoose ? withOrWithoutBuckets(loaded.value, search) : search(allowsFixed(request));
 }
 
 async function searchAndCertify(
@@ -132,18 +131,26 @@ function forSearch(request: OptimizeRequest): OptimizeRequest {
 }
 
 /** Adds the alternatives, the advice, the placement and the certificate to a checked plan. */
-async function complete(solved: Solved, solver: Solver): Promise<Optimized> {
+async function complete(
+  solved: Solved,
+  given: OptimizeRequest,
+  solver: Solver,
+): Promise<Optimized> {
   const { best, search, request, withoutBuckets = solved } = solved;
   const { document: found, links: _, ...result } = best;
   const { original, services } = search.expansions;
   assertWellFormed(best);
+  const planWith = async (changes: Partial<OptimizeRequest>) => {
+    const trial = await solve({ ...given, ...changes, onProgress: () => undefined }, solver);
+    return trial.kind === 'ok' ? trial.value.best.document : null;
+  };
   const isAlternative = request.alternative !== undefined;
   const plan: UncheckedPlan = {
     ...found,
     ...requirementsOf(best, search, request),
     ...(!isAlternative && {
       alternatives: await runTimeSliced(alternativesOf(best), search.request.signal),
-      ...(await adviceFor(withoutBuckets.best, withoutBuckets.search, solver)),
+      ...(await adviceFor(withoutBuckets.best, withoutBuckets.search, planWith, solver)),
     }),
     search: request.signal?.aborted ? { ...found.search, stop: 'interrupted' } : found.search,
   };

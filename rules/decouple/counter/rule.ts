@@ -107,14 +107,9 @@ export const decoupleCounter: RefinementRule = refinement({
   cites: [],
   theorem:
     'if numbers are fresh and independent, and reach other processes only through the moved component, then its work for a number commutes with everything that happens while the forward is in flight',
+  seesThrough: 'the work behind the counter can move',
   choose: counterCuts,
-  where: [
-    byNumber,
-    numbersComeBack,
-    nothingOnDisk,
-    keepsOrder,
-    lateSendsMayBeLost,
-  ],
+  where: [byNumber, numbersComeBack, nothingOnDisk, keepsOrder, lateSendsMayBeLost],
   keepsBatches: true,
   witness: (match) => {
     const { program, role } = match.stay;

@@ -79,6 +79,7 @@ export const carryKey: PassRule = passRule<CarriedKey | Flushed>({
   theorem:
     'if a counter hands out each number for one key, then facts with that key as a further column derive what the original derives',
   keepsBatches: true,
+  seesThrough: 'a number stands for one request',
   choose: proposals,
   where: [],
   witness: ({ change }) => change,

@@ -86,6 +86,7 @@ export const partitionRequests: RefinementRule = refinement({
   cites: [],
   theorem:
     "if a request has one key, and first arrives before its client's later ones, then the filter of its partition decides as the original's does",
+  seesThrough: 'all facts of a request follow its key',
   choose: partitionings,
   where: [onKeyedPart(routableInputs), keepsOrder, ownMessagesStay, oneReceiver],
   keepsBatches: true,

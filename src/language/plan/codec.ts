@@ -164,6 +164,7 @@ const obstacle = z.object({ rule: z.string(), line: z.int().positive(), span, re
 
 const blocked = obstacle.extend({
   role: z.string(),
+  further: z.array(obstacle).exactOptional(),
   counterexample: texts,
   gainIfUnblocked: amount,
   basis: z.enum(['prediction', 'bound']),

@@ -130,8 +130,10 @@ export function timeOf(
 /** Returns the distinct expressions that route a role's inbound channels, if it is partitioned. */
 function partitionKey(program: Program, role: string): readonly string[] {
   if (partitionsOf(program, role) <= 1) return [];
-  const routes = inboundChannels(program, role);
-  return [...new Set(routes.flatMap((channel) => channel.route.map(printExpression)))];
+  const terms = inboundChannels(program, role).flatMap(({ route }) => route);
+  // A constant only sends messages without a key, such as `session_open`, to one partition.
+  const keys = terms.filter(({ kind }) => kind !== 'int');
+  return [...new Set((keys.length > 0 ? keys : terms).map(printExpression))];
 }
 
 function groupText(program: Program, channel: Channel): string {

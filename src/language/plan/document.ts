@@ -131,12 +131,14 @@ export interface Obstacle {
 export interface BlockedRewrite extends Obstacle {
   /** The role of the original program. */
   readonly role: string;
-  /** Facts that must meet, but have different keys. Empty if none is known. */
+  /** The other obstacles of the same bottleneck. A bound needs all of them removed. */
+  readonly further?: readonly Obstacle[];
+  /** Facts that the clause would join, but that have different keys. No run need have them. */
   readonly counterexample: readonly string[];
   /** `throughput` divided by that of the original program. */
   readonly gainIfUnblocked: number;
   /**
-   * A `prediction` is the uncertified result of following `suggestion`. A `bound` assumes that the
+   * A `prediction` is the certified result of following `suggestion`. A `bound` assumes that the
    * blocked work divides evenly at no cost, and may use up to twice the machine limit.
    */
   readonly basis: 'prediction' | 'bound';

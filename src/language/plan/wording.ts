@@ -69,7 +69,7 @@ export function blockedHeading({ cost }: PlanDocument, blocked: BlockedRewrite):
 /** Returns null if the counterexample has fewer than two facts. */
 export function counterexampleText({ counterexample }: BlockedRewrite): string | null {
   if (counterexample.length < 2) return null;
-  return `For example, ${counterexample.join(' and ')} must be on one process.`;
+  return `For example, ${counterexample.join(' and ')} would meet.`;
 }
 
 export function asSentence(text: string): string {

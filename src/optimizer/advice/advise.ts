@@ -209,7 +209,7 @@ async function suggestionOf(input: AdviceInput, trial: Trial): Promise<BlockedRe
   };
 }
 
-/** Names one cause for each bottleneck. `unsafe` are edits that pay but break the protocol. */
+/** Lists all causes of each bottleneck. `unsafe` are edits that pay but break the protocol. */
 function boundsOf(
   input: AdviceInput,
   headroom: Headroom,
@@ -217,7 +217,7 @@ function boundsOf(
   unsafe: readonly Trial[],
 ): Promise<readonly BlockedRewrite[]> {
   const named = new Set<string>();
-  const suspects = diagnoses.flatMap(({ role, partition, clients }) => {
+  const suspects = diagnoses.flatMap(({ role, partition, clients, hint }) => {
     const needed = unsafe
       .filter((trial) => trial.role === role)
       .map(({ cause, breaks }) => ({
@@ -225,18 +225,22 @@ function boundsOf(
         reason: `${cause.reason}. The protocol relies on this: without it, a simulated run violates ${breaks}`,
       }));
     // If only the clients are in the way, the prediction for `--route-clients` is the better figure.
-    const causes = [...needed, ...partition, ...(headroom.leaves.length > 1 ? clients : [])];
-    const cause = causes.find(({ reason }) => !named.has(`${role} ${reason}`));
+    const isNeeded = ({ span }: Cause) => needed.some((each) => each.span.start === span.start);
+    const plain = partition.filter((each) => !isNeeded(each));
+    const all = [...needed, ...plain, ...(headroom.leaves.length > 1 ? clients : [])];
+    const [cause, ...further] = all.filter(({ reason }) => !named.has(`${role} ${reason}`));
     if (cause === undefined) return [];
-    named.add(`${role} ${cause.reason}`);
-    return [{ role, cause }];
+    for (const { reason } of all) named.add(`${role} ${reason}`);
+    return [{ role, cause, further, hint }];
   });
   const roles = headroom.leaves.map(({ view }) => view.component.role);
   return Promise.all(
-    suspects.map(async (suspect) => {
+    suspects.map(async ({ further, hint, ...suspect }) => {
       const others = roles.toSpliced(roles.indexOf(suspect.role), 1);
       return {
         ...(await entryOf(input, suspect, 'bound', headroom)),
+        ...(further.length > 0 && { further: further.map((each) => obstacleOf(input, each)) }),
+        ...(hint !== undefined && { suggestion: hint }),
         ...(others.length === 0 ? {} : { togetherWith: [...new Set(others)] }),
       };
     }),

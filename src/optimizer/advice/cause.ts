@@ -29,6 +29,8 @@ interface Explanation {
   readonly span: Span;
   /** One sentence without a full stop. It uses only names of the source text. */
   readonly reason: string;
+  /** True if the cause puts all commands in one order. */
+  readonly isOrdering?: boolean;
   /** An edit that removes the cause. Whether it pays is not known yet. */
   readonly edit?: Edit;
   /** Builds a query whose refutation shows facts of the relations that are kept apart. */

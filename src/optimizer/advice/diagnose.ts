@@ -11,15 +11,18 @@ import type { BlockingFlag, RejectedRewrite } from '../../base/search-record.ts'
 import type { Span } from '../../base/source.ts';
 import { persistenceOf } from '../../language/analysis/clause-shape.ts';
 import { derivations, interfaceOf, readersOf } from '../../language/analysis/component.ts';
+import { timerObstacle } from '../../language/analysis/partitioning/uniform.ts';
 import { atomsOf, type Clause, readsOf } from '../../language/ir/clause.ts';
 import type { Role } from '../../language/ir/program.ts';
 import { isExternal, onceChannels, roleNamed } from '../../language/ir/schema.ts';
 import type { LoadProfile } from '../../language/plan/load-profile.ts';
 import type { Checked, Designed } from '../../language/syntax/load.ts';
 import type { Leaf } from '../extract/plan-table.ts';
+import type { Rule } from '../rewrite/rule.ts';
 import { busyNames, type Cause, type Subject, spanIn, usesSourceNames } from './cause.ts';
 import { delayEdit, flagEdit, flagWord } from './edits.ts';
 import { keyConflicts } from './key-conflicts.ts';
+import { logHint } from './log-hint.ts';
 import { splitCauses } from './shared-names.ts';
 
 export interface DiagnosisInput {
@@ -27,6 +30,7 @@ export interface DiagnosisInput {
   readonly profile: LoadProfile;
   readonly declined: readonly RejectedRewrite[];
   readonly routeClients: boolean;
+  readonly rules: readonly Rule[];
 }
 
 export interface Diagnosis {
@@ -37,6 +41,8 @@ export interface Diagnosis {
   /** The channel that clients send to the process, unless they may be redirected. */
   readonly clients: readonly Cause[];
   readonly split: readonly Cause[];
+  /** A way around the causes that is more than an edit, so that its gain is not known. */
+  readonly hint?: string;
 }
 
 /** Diagnoses a leaf of a plan. Returns null if it belongs to a role that a pass added. */
@@ -51,7 +57,11 @@ export function diagnose(input: DiagnosisInput, leaf: Leaf): Diagnosis | null {
   const unexpanded = causesAsWritten(input, role.name);
   if (unexpanded.length > 0) return { role: role.name, partition: unexpanded, clients, split: [] };
   const partition = partitionCauses(input, subject, leaf);
+  const hint = partition.some(({ isOrdering }) => isOrdering)
+    ? logHint({ program, role, clauses: role.clauses })
+    : null;
   return {
+    ...(hint !== null && { hint }),
     role: role.name,
     partition: partition.length + clients.length > 0 ? partition : [lastResort(subject, leaf)],
     clients,
@@ -79,23 +89,20 @@ function addedObstacle(checked: Checked | Designed, role: Role): Omit<Cause, 'ru
   const [request] = onceChannels(written, name);
   const hasBuckets = 'movable' in checked && checked.movable.some((each) => each.name === name);
   const span = roleSpan({ ...checked, spans }, role);
-  const hasOthers = written.roles.some((each) => each !== role && !each.external);
-  const remedy = hasBuckets && hasOthers ? '; --fixed allows groups, each with its own log' : '';
   if (log !== undefined) {
+    const hasOthers = written.roles.some((each) => each !== role && !each.external);
+    const remedy = hasBuckets && hasOthers ? '; --fixed allows groups, each with its own log' : '';
     const reason = `the replicas of \`${name}\` execute all commands in the order of one log`;
     return { span, reason: reason + remedy };
   }
-  if (request !== undefined) {
-    let why = '`trace --declined` says why it has none';
-    if (hasOthers) why = 'beside other roles, those need a log and --fixed';
-    else if (!hasBuckets) why = 'without buckets, those need a log';
-    return {
-      span: defined(spans.channel(request.name), 'source channels have a span'),
-      reason: `\`${request.name}\` is \`once\`, so only groups can partition the role; ${why}`,
-    };
+  if (hasBuckets) {
+    return { span, reason: `\`apply\` moves \`${name}\` as a whole, and --movable asks for that` };
   }
-  const reason = `\`apply\` moves \`${name}\` as a whole; --fixed lets rules divide it`;
-  return hasBuckets ? { span, reason } : null;
+  if (request === undefined) return null;
+  return {
+    span: defined(spans.channel(request.name), 'source channels have a span'),
+    reason: `\`${request.name}\` is \`once\`, so all other facts of \`${name}\` need a key column; \`trace --declined\` says what is missing`,
+  };
 }
 
 /**
@@ -124,18 +131,37 @@ function partitionCauses(input: DiagnosisInput, subject: Subject, leaf: Leaf): r
     const reason = `\`${role.name}\` declares its own partitions, and rewrites leave their number alone`;
     return [{ prevents: 'partition', span: roleSpan(input.checked, role), reason }];
   }
-  const conflicts = keyConflicts(subject, 'busy');
+  // A relay has none of the user's clauses, and only the clients are in its way.
+  if (subject.component.clauses.length === 0) return [];
+  const busy = keyConflicts(subject, 'busy');
   const flags = flagCauses(input, subject, leaf);
-  if (conflicts.length > 0) {
-    // The conflicts remain after any edit, so only moving a busy channel elsewhere can help.
-    return [...conflicts, ...flags.filter(({ isBusy }) => isBusy).map(({ cause }) => cause)];
-  }
-  const keyless = [...timerCauses(subject), ...initialCauses(subject)];
   const found = [
-    ...(keyless.length > 0 ? keyless : keyConflicts(subject, 'all')),
-    ...flags.map(({ cause }) => cause),
+    ...(busy.length > 0 ? busy : keyConflicts(subject, 'all')),
+    ...idiomRefusals(input, role),
+    ...timerCauses(subject),
+    // The initial fact of a counter is no further obstacle.
+    ...(busy.length > 0 ? [] : initialCauses(subject)),
+    ...flags.filter(({ isBusy }) => isBusy || busy.length === 0).map(({ cause }) => cause),
   ];
   return found.length > 0 ? found : otherRefusals(input, role);
+}
+
+/** Says why a rule for an idiom does not apply, although the role has that idiom. */
+function idiomRefusals({ checked, declined, rules }: DiagnosisInput, role: Role): readonly Cause[] {
+  return rules.flatMap((each) => {
+    const { name: rule } = each;
+    const idiom = each.kind === 'equation' ? undefined : each.seesThrough;
+    const refusal = declined.find(
+      (found) =>
+        found.rule === rule && found.at === role.name && found.condition !== 'keyed-inputs',
+    );
+    if (idiom === undefined || refusal === undefined) return [];
+    const why = usesSourceNames(refusal.reason, checked.source)
+      ? refusal.reason
+      : '`trace --declined` says why';
+    const reason = `could not show that ${idiom}: ${why}`;
+    return [{ rule, span: spanOfReason(checked, role, why), reason }];
+  });
 }
 
 function timerCauses(subject: Subject): readonly Cause[] {
@@ -147,12 +173,13 @@ function timerCauses(subject: Subject): readonly Cause[] {
   );
   return component.role.timers.flatMap(({ name }) => {
     const [clause] = readersOf(component).get(name) ?? [];
-    if (clause === undefined) return [];
+    const obstacle = timerObstacle(component, name);
+    if (clause === undefined || obstacle === null) return [];
     const firing = atomsOf(clause).find(({ relation }) => relation === name) ?? clause;
     return {
       prevents: 'partition',
       span: spanIn(subject, clause, firing),
-      reason: `the timer \`${name}\` acts on all keys at once, but partitions have no common clock`,
+      reason: `${obstacle.text}, but partitions have no common clock`,
       edit: delayEdit(component.role.name, name, kept),
     };
   });
@@ -229,17 +256,22 @@ function clientCauses({ program, spans }: Checked, { view, load }: Leaf): readon
 
 /** Falls back on a condition that has no explanation of its own here, in the rule's words. */
 function otherRefusals({ checked, declined }: DiagnosisInput, role: Role): readonly Cause[] {
-  const { source, spans } = checked;
+  const { source } = checked;
   for (const { rule, at: place, condition, reason, blockedBy } of declined) {
     if (place !== role.name || !rule.startsWith('partition/')) continue;
     const isExplained =
       condition === 'keyed-inputs' || condition === 'redirectable' || blockedBy !== undefined;
     if (isExplained || !usesSourceNames(reason, source)) continue;
-    const firstQuoted = /`(\w+)`/.exec(reason)?.[1] ?? '';
-    const span = spans.relation(role.name, firstQuoted) ?? spans.channel(firstQuoted);
-    return [{ rule, span: span ?? roleSpan(checked, role), reason }];
+    return [{ rule, span: spanOfReason(checked, role, reason), reason }];
   }
   return [];
+}
+
+/** Returns the declaration of the first name that a reason quotes, or else that of the role. */
+function spanOfReason(checked: Checked, role: Role, reason: string): Span {
+  const { spans } = checked;
+  const name = /`(\w+)`/.exec(reason)?.[1] ?? '';
+  return spans.relation(role.name, name) ?? spans.channel(name) ?? roleSpan(checked, role);
 }
 
 function roleSpan({ spans }: Checked, { name }: Role): Span {

@@ -3,12 +3,16 @@
  *
  * Single clauses are examined first. If each has a key by itself, bisection finds the first clause
  * that contradicts the ones before it.
+ *
+ * The analysis is incomplete: facts that share no column may still never meet in a run. Only an
+ * `index` and an aggregate without groups are certain obstacles. The others say "could not show".
  */
 
 import { at } from '../../base/assert.ts';
 import { groupBy } from '../../base/collections.ts';
 import { reachable } from '../../base/graph.ts';
 import { sortedBy } from '../../base/order.ts';
+import { persistenceOf } from '../../language/analysis/clause-shape.ts';
 import { namesOf, readersOf, readsOf } from '../../language/analysis/component.ts';
 import { inferDependencies } from '../../language/analysis/dependencies/inference.ts';
 import {
@@ -19,6 +23,8 @@ import {
 } from '../../language/analysis/partitioning/co-location.ts';
 import { withKeyFunctions } from '../../language/analysis/partitioning/key-functions.ts';
 import { keyColumns } from '../../language/analysis/partitioning/policies.ts';
+import { requestPartitionings } from '../../language/analysis/partitioning/requests.ts';
+import { keyedPart } from '../../language/analysis/partitioning/uniform.ts';
 import { type Clause, headVariables } from '../../language/ir/clause.ts';
 import { variablesOf } from '../../language/ir/expression.ts';
 import { encodeClauses } from '../../proof/prove/encode/clause.ts';
@@ -30,15 +36,15 @@ import {
 } from '../../proof/prove/lemmas/co-partition.ts';
 import { busyNames, type Cause, isBusy, quoted, type Subject, spanIn } from './cause.ts';
 
-/** The most clauses that are reported. The first is the cause, and later ones often follow from it. */
-const conflictsMax = 3;
-
 /**
  * Returns the conflicts, most fundamental first. The scope `busy` covers only the clauses and
  * relations that commands keep busy, because a rewrite can replicate state that rarely changes.
  */
-export function keyConflicts(subject: Subject, scope: 'busy' | 'all'): readonly Cause[] {
-  const { component } = subject;
+export function keyConflicts(whole: Subject, scope: 'busy' | 'all'): readonly Cause[] {
+  const component = keyedPart(whole.component);
+  const subject = { ...whole, component };
+  // A duplicate filter has no key either, but a rule sees through it.
+  if (requestPartitionings(component).length > 0) return [];
   const all = coLocationTerms(component, inferDependencies(component.program));
   const terms = scope === 'all' ? all : all.flatMap((each) => busyPart(subject, each));
   const constraints = terms.map((each) => resolveCoLocation(each, new Map()));
@@ -55,8 +61,10 @@ export function keyConflicts(subject: Subject, scope: 'busy' | 'all'): readonly 
     ({ kind }) => kinds.indexOf(kind),
   );
   const byReason = groupBy(ranked, ({ cause }) => cause.reason);
-  const distinct = [...byReason.values()].map((same) => at(same, 0).cause);
-  return distinct.slice(0, conflictsMax);
+  return [...byReason.values()].map((same) => {
+    const { kind, cause } = at(same, 0);
+    return { ...cause, isOrdering: kind === 'numbering' || kind === 'sequence' };
+  });
 }
 
 /** The kinds of conflict, most fundamental first. */
@@ -153,12 +161,13 @@ function conflictIn(
   };
 
   // In a chain, the head has no key in common with an atom that depends on the head's earlier facts.
-  const fed = clause.kind === 'next' && pairs.length > 0 ? downstream(subject, clause) : null;
+  const isStep = clause.kind === 'next' && persistenceOf(clause) === null;
+  const fed = isStep && pairs.length > 0 ? downstream(subject, clause) : null;
   const chain = pairs.find(
     ([left, right]) => right.node === clause.head && fed?.has(left.relation),
   );
   if (chain !== undefined && keys.size === 0) {
-    const reason = `${name(clause.head)} puts all commands in one order, because each of its facts follows from the one before`;
+    const reason = `could not show that commands are independent: each fact of ${name(clause.head)} follows from the one before`;
     return conflict('sequence', clause.head, reason, chain);
   }
   const [pair] = pairs;
@@ -169,11 +178,16 @@ function conflictIn(
   const split = sides.find(({ values }) => !values.some((v) => v !== null && group?.has(v)));
   if (group !== null && split !== undefined) {
     const key = split.by === '' ? '' : `, which other clauses partition ${split.by}`;
-    const reason = `each group of ${name(clause.head)} combines several keys of ${name(split)}${key}`;
+    const reason = `could not show that each group of ${name(clause.head)} has only one key of ${name(split)}${key}`;
     return conflict('total', clause.head, reason, []);
   }
   const names = [...new Set(sides.map(name))].join(', ');
-  return conflict('meeting', clause.head, `no choice of keys for ${names} suits this clause`, []);
+  return conflict(
+    'meeting',
+    clause.head,
+    `could not show that ${names} have a common key here`,
+    [],
+  );
 }
 
 function pairsWithoutCommonKey(sides: readonly Side[]): readonly (readonly [Side, Side])[] {
@@ -192,16 +206,17 @@ function meetingText(subject: Subject, pair: readonly [Side, Side]): string {
   const keyed = pair.filter(({ by }) => by !== '');
   if (keyed.length > 0 && left !== right) {
     const needs = keyed.map(({ relation, by }) => `${quoted(subject, relation)} ${by}`);
-    return `other clauses partition ${needs.join(' and ')}, but ${left} and ${right} meet here without that key`;
+    return `could not show that ${left} and ${right} share a key here; other clauses partition ${needs.join(' and ')}`;
   }
-  if (left === right) return `facts of ${left} with different keys meet here`;
+  if (left === right) return `could not show that the facts of ${left} that meet here have one key`;
   const leftNames = pair[0].variables.flat();
   const rightNames = pair[1].variables.flat();
   const constants = pair.flatMap(({ relation, variables }) =>
     variables.filter((_, column) => isConstant(subject, relation, column)).flat(),
   );
   const constant = constants.find((name) => leftNames.includes(name) && rightNames.includes(name));
-  if (constant === undefined) return `${left} and ${right} meet here without a common key`;
+  if (constant === undefined)
+    return `could not show that ${left} and ${right} have a common key here`;
   return `all commands meet in one place here: ${left} and ${right} share only \`${constant}\`, which has one value in the workload`;
 }
 

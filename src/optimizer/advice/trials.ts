@@ -4,6 +4,7 @@
  * others, and with those that its own search asks for (breadth-first search).
  */
 
+import { at } from '../../base/assert.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import type { FaultName } from '../../engine/sim/faults.ts';
 import { defaultSimulationOptions, simulate } from '../../engine/sim/simulate.ts';
@@ -118,7 +119,36 @@ function newViolation(context: TrialContext, edited: Program): string | null {
     faultSets.flatMap((faults) => violationsIn(program, faults, context));
   const found = violations(edited);
   const before = found.length === 0 ? [] : violations(context.checked.program);
-  return found.find((each) => !before.includes(each)) ?? null;
+  const violated = found.find((each) => !before.includes(each));
+  return violated ?? (stallsOnlyAfterEdit(context, edited) ? 'liveness' : null);
+}
+
+/** A lost message that nobody sends again is rare, so liveness needs longer runs, and several. */
+const liveness = { runs: [0, 1, 2], commands: 300, retryMs: 500 };
+
+/** Clients that never retry stall in any program, so the runs are repeated with clients that do. */
+function stallsOnlyAfterEdit({ checked, seed, functions }: TrialContext, edited: Program): boolean {
+  const withRetries = ({ workload, ...rest }: Program): Program => ({
+    ...rest,
+    workload: workload && { ...workload, retryMs: workload.retryMs ?? liveness.retryMs },
+  });
+  const isLive = (program: Program, run: number): boolean => {
+    const options = { seed: seed + run, functions, commands: liveness.commands };
+    const faults = at(faultSets, 1);
+    const { unanswered, eventually } = simulate(program, {
+      ...defaultSimulationOptions,
+      ...options,
+      faults,
+    });
+    return unanswered.length === 0 && eventually.every(({ verdict }) => verdict !== 'violated');
+  };
+  const variants =
+    edited.workload?.retryMs === null ? [withRetries, (same: Program) => same] : [withRetries];
+  return variants.some((variant) =>
+    liveness.runs.some(
+      (run) => !isLive(variant(edited), run) && isLive(variant(checked.program), run),
+    ),
+  );
 }
 
 function violationsIn(

@@ -162,6 +162,8 @@ export interface RefinementRule {
   readonly hidesFromClients?: true;
   /** Set on the plainest rule with this kind of proposal. The advice explains obstacles in its name. */
   readonly standsFor?: Proposal['kind'];
+  /** Set if the rule is for one idiom. The advice says that it could not show this, and why. */
+  readonly seesThrough?: string;
   /** Proposes candidates. It must be pure and yield finitely many, in a deterministic order. */
   readonly choose: (site: Site) => Iterable<Proposal>;
   readonly where: readonly Condition[];
@@ -239,6 +241,8 @@ export interface PassDefinition<Change> {
   readonly replicates?: true;
   /** True if every role takes the same batches as before, so that the pass may change a sequential one. */
   readonly keepsBatches?: true;
+  /** As for a refinement. */
+  readonly seesThrough?: string;
   readonly theorem: string;
   /**
    * Proposes candidates. It must be pure and yield finitely many, in a deterministic order.

@@ -206,7 +206,8 @@ export class RequestArgument implements Unshared {
     const tick = new Tick(before, reader, () => null);
     const { keys, routes, holders } = this.#requests;
     const inRow = holders.find((each) => each.name === name)?.key;
-    const listed = Object.hasOwn(keys, name) ? keys[name] : inRow === undefined ? null : [inRow];
+    const unlisted = inRow === undefined ? null : [inRow];
+    const listed = Object.hasOwn(keys, name) ? keys[name] : unlisted;
     const key = routes.get(name) ?? (listed && this.#evaluate(tick, name, listed));
     if (!key) return null;
     const requestIn = this.#requestIn(tick, name);

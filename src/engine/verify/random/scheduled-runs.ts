@@ -10,7 +10,7 @@ import { Prng } from '../../../base/prng.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { eventualProperties, safetyProperties } from '../../../language/ir/schema.ts';
 import { sessionOf } from '../../../language/ir/sessions.ts';
-import { groupsOf } from '../../../language/ir/size.ts';
+import { groupsOf, partitionsOf } from '../../../language/ir/size.ts';
 import type { EventualOutcome } from '../../sim/eventual-monitor.ts';
 import type { FaultName } from '../../sim/faults.ts';
 import type { Violation } from '../../sim/invariant-monitor.ts';
@@ -224,9 +224,10 @@ class Round {
     const { counts } = this;
     const allowsExtremes = kind === 'mixed' && counts.originalFails < originalFailsMax;
     const { plan } = this.#subject;
-    const avoidsIdsAhead =
-      plan.roles.some(({ name }) => groupsOf(plan, name) > 1) &&
-      plan.channels.some((each) => sessionOf(plan, each) !== null);
+    const avoidsIdsAhead = plan.channels.some(
+      (each) =>
+        sessionOf(plan, each) !== null && groupsOf(plan, each.to) * partitionsOf(plan, each.to) > 1,
+    );
     const request = { kind, commands: Math.max(length, 1), allowsExtremes, avoidsIdsAhead };
     const whole = drawScript(this.#systems.plan.clients.program, this.#values, request, this.#prng);
     const isShortened = this.#stale !== null && !whole.policy.isSequential;

@@ -95,7 +95,7 @@ export interface ScriptRequest {
   readonly allowsExtremes: boolean;
   /**
    * True if the plan assumes that no client takes an id before it is handed out. With several
-   * groups it must, because all but the first hear late which ids exist.
+   * groups or partitions it must, because all but the first hear late which ids exist.
    */
   readonly avoidsIdsAhead?: boolean;
 }

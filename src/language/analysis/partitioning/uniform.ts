@@ -38,7 +38,7 @@ export function timerObstacle(component: Component, timer: string): Reason | nul
     if (reads.some(({ mode }) => mode === 'expired')) return because('starts a delay');
     if (clause.kind === 'send') {
       if (channelNamed(component.program, name)?.flags.lossy) continue;
-      return because(`sends \`${name}\` for all keys at once, and that channel loses nothing`);
+      return because(`sends the reliable \`${name}\` for all keys at once`);
     }
     const lasts = clause.kind === 'next' && downstream(derivedFrom(local, name)).has(name);
     if (lasts || isDurable(component, name)) {

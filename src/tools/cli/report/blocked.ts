@@ -49,11 +49,14 @@ function detailLines(
   blocked: BlockedRewrite,
   stream: Stream,
 ): readonly string[] {
-  const { suggestion } = blocked;
+  const { suggestion, further = [] } = blocked;
   const example = counterexampleText(blocked);
   return [
     ...obstacleLines(document, blocked, stream),
     ...(example === null ? [] : paragraph(example, stream)),
+    ...further.flatMap((each) =>
+      paragraph(`${placeOf(document, each, stream.columns)}: ${each.reason}.`, stream),
+    ),
     ...(suggestion === undefined ? [] : paragraph(suggestion, stream).map(stream.style.added)),
   ];
 }

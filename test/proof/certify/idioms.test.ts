@@ -1,0 +1,180 @@
+/**
+ * The certificates for the idioms of first drafts. Each mutant changes the program before and after a
+ * certified step alike, and keeps the witness. The step is then wrong, and must be refused.
+ */
+import { afterAll, describe, expect, test } from 'vitest';
+import { at } from '../../../src/base/assert.ts';
+import { printProgram } from '../../../src/language/ir/print/program.ts';
+import { createSolver } from '../../../src/proof/smt/solver.ts';
+import { load } from '../../engine/verify/support.ts';
+import { soak } from '../../support/tiers.ts';
+import type { SingleStep } from './support/single-steps.ts';
+import { certify, ruleNamed, stepsOf } from './support/steps.ts';
+
+const solver = createSolver({ workersMax: 1 });
+afterAll(() => solver.dispose());
+
+async function exampleStep(name: string, example: number, index = 0): Promise<SingleStep> {
+  const rule = ruleNamed(name);
+  const { program, role } = at(rule.examples.fires, example);
+  const steps = await stepsOf(rule, load(program), solver);
+  return at(
+    steps.filter(({ witness }) => (witness.subject ?? role) === role),
+    index,
+  );
+}
+
+/** Replaces text in both programs of a step, and returns why the checker refuses the result. */
+async function problemsWith(step: SingleStep, from: string | RegExp, to: string): Promise<string> {
+  const [before, after] = [step.before, step.after].map(printProgram) as [string, string];
+  const mutated = after.replace(from, to);
+  expect(mutated).not.toBe(after);
+  const mutant = { ...step, before: load(before.replace(from, to)) };
+  const { status, problems } = await certify(mutant, solver, mutated);
+  expect(status).not.toBe('certified');
+  return problems.join('; ');
+}
+
+describe('a resend timer', () => {
+  const resend = 'answer@c(k, x) :~ beat(), cell(k, x), client(c)';
+
+  test('is certified without an assumption', async () => {
+    const step = await exampleStep('partition/co-hashing', 1);
+    expect(await certify(step, solver)).toMatchObject({ status: 'certified', assumptions: [] });
+  });
+
+  test.for([
+    ['clears the state', 'persist cell', 'cell(k, x) :+ cell(k, x), !beat()', 'changes `cell`'],
+    ['sends reliably', 'server -> client', 'server -> client reliable', 'cannot lose'],
+    [
+      'starts a delay',
+      resend,
+      'due(k) :+ beat(), cell(k, _)  answer@c(k, 0) :~ after 5 since due(k), client(c)',
+      'changes `due`',
+    ],
+    [
+      'compares keys',
+      resend,
+      'answer@c(k, x) :~ beat(), cell(k, x), cell(j, _), j < k, client(c)',
+      'the same `answer` messages',
+    ],
+  ] as const)('that %s is refused', async ([, from, to, problem]) => {
+    const step = await exampleStep('partition/co-hashing', 1);
+    expect(await problemsWith(step, from, to)).toContain(problem);
+  });
+});
+
+describe('a duplicate filter', () => {
+  test('is certified, with what it assumes of clients', async () => {
+    const { status, assumptions } = await certify(
+      await exampleStep('partition/requests', 0),
+      solver,
+    );
+    expect(status).toBe('certified');
+    expect(assumptions.join('\n')).toMatch(/its own `id`\n.*await each answer.*\nafter a restart/);
+  });
+
+  test.for([
+    ['accepts only the next id', 'id <= l', 'id != l + 1'],
+    [
+      'tells a client its latest id',
+      'added@c(id) :~ add(c, id, _)',
+      'added@c(l) :~ get(c, _, _), lastId(c, l)',
+    ],
+    ['forgets a client', '!fresh(c, _, _)', '!fresh(c, _, _), !get(c, _, _)'],
+    ['is shared by all clients', 'lastId(c, l), id <= l', 'lastId(_, l), id <= l'],
+    ['changes another key', 'total(k, 1) :+ fresh(_, _, k)', 'total(k + 1, 1) :+ fresh(_, _, k)'],
+  ] as const)('that %s is refused', soak, async ([, from, to]) => {
+    await problemsWith(await exampleStep('partition/requests', 0), from, to);
+  });
+
+  test('is refused if the front gives one request two keys', soak, async () => {
+    const step = await exampleStep('partition/requests', 0);
+    const twice = 'add@s(c, id, k + 1) :~ get(c, id, k), server(s)';
+    const problems = await problemsWith(
+      step,
+      /added@c\(id\) :~ add\(c, id, _\)([^]*add.*)client ->/,
+      `${twice}$1server ->`,
+    );
+    expect(problems).toContain('each `add` has the key of its request');
+  });
+});
+
+describe('a carried key', () => {
+  test('assumes that a volatile counter is not reset', async () => {
+    expect(await certify(await exampleStep('normalize/carry-key', 0), solver)).toMatchObject({
+      status: 'certified',
+      assumptions: ['`oracle` does not restart, which would reset `clock`'],
+    });
+  });
+
+  test('assumes nothing of a durable counter, whose messages then wait for the disk', async () => {
+    for (const [index, kind] of ['flushed', 'carried-key'].entries()) {
+      const step = await exampleStep('normalize/carry-key', 1, index);
+      expect(step.witness.argument.kind).toBe(kind);
+      expect(await certify(step, solver)).toMatchObject({ status: 'certified', assumptions: [] });
+    }
+  });
+
+  test.for([
+    ['may lose its last write', 'relation clock', 'durable relation clock', 'may undo `clock`'],
+    ['has two members', 'role oracle', 'role oracle[2]', 'its own counter'],
+    ['gives a batch one number', 'id, t + i)', 'id, t + i - i)', 'the numbers of one tick differ'],
+    ['falls behind', 'clock(t + n)', 'clock(t + n - 1)', 'passes each number'],
+    [
+      'wraps around',
+      'clock(t) :+ clock(t), !asked',
+      'clock(t % 9) :+ clock(t), !asked',
+      'never falls',
+    ],
+    [
+      'has a number changed on the way',
+      'prepared@f(t',
+      'prepared@f(t + 1',
+      'each `prepared` has its key',
+    ],
+  ] as const)('from a counter that %s is refused', async ([, from, to, problem]) => {
+    const step = await exampleStep('normalize/carry-key', 0);
+    expect(await problemsWith(step, from, to)).toContain(problem);
+  });
+
+  test('is refused if the plan passes on another key', async () => {
+    const step = await exampleStep('normalize/carry-key', 0);
+    const text = printProgram(step.after).replace('prepared@f(t, id)', 'prepared@f(t, 0)');
+    expect((await certify(step, solver, text)).problems.join()).toContain('`prepared` has its key');
+  });
+});
+
+describe('a cut behind a counter', () => {
+  test.for([0, 1])('is certified in spelling %i, without an assumption', async (example) => {
+    const step = await exampleStep('decouple/counter', example);
+    expect(await certify(step, solver)).toMatchObject({ status: 'certified', assumptions: [] });
+  });
+
+  test.for([
+    ['the work is on disk', 'relation open', 'durable relation open', '`open` is on disk'],
+    ['a number is repeated', 'next(n + 1) :+', 'next(n + n % 2) :+', 'passes each number'],
+    ['a mirror guesses a number', 'ack@w(n)', 'ack@w(n + 1)', 'whose forward has arrived'],
+    [
+      'a reply is reliable',
+      'writer -> client',
+      'writer -> client reliable',
+      'lose and repeat `added`',
+    ],
+    [
+      'numbers meet',
+      'ack(n), open(n, c, id)',
+      'ack(m), open(n, c, id), m >= n',
+      'the same `added`',
+    ],
+  ] as const)('is refused if %s', async ([, from, to, problem]) => {
+    const step = await exampleStep('decouple/counter', 0);
+    expect(await problemsWith(step, from, to)).toContain(problem);
+  });
+
+  test('is refused if the forward may be lost', async () => {
+    const step = await exampleStep('decouple/counter', 0);
+    const text = printProgram(step.after).replace(/\breliable\b/, 'lossy');
+    expect((await certify(step, solver, text)).problems.join()).toContain('exactly once');
+  });
+});
