@@ -10,7 +10,7 @@ import {
   referencesOf,
 } from '../../../src/language/analysis/component.ts';
 import { headColumns, isSameValue } from '../../../src/language/analysis/partitioning/copies.ts';
-import { holds, plain, sendToSelf, variables } from '../../../src/language/ir/build.ts';
+import { holds, lacks, plain, sendToSelf, variables } from '../../../src/language/ir/build.ts';
 import {
   type Atom,
   atomOf,
@@ -216,7 +216,7 @@ function readingForward(
   if (number.kind !== 'variable') args.set(at(columns, 0), fresh);
   const bindings = replaced.flatMap((each) => (each.kind === 'bind' ? each.variable : []));
   for (const each of bindings) args.set(each, variable(each));
-  const atom = { relation: name, args: columns.map((column) => args.get(column) ?? WILDCARD) };
+  const forwarded = columns.map((column) => args.get(column) ?? WILDCARD);
   const body = clause.body.filter((each) => !replaced.includes(each));
   if (body.some((each) => front.has(atomOf(each)?.relation ?? ''))) return null;
   const headArgs = clause.head.args.map((arg) =>
@@ -227,6 +227,6 @@ function readingForward(
   return dropUnusedVariables({
     ...clause,
     head: { ...clause.head, args: headArgs },
-    body: [{ kind: isNegated ? 'negated' : 'atom', atom }, ...body],
+    body: [(isNegated ? lacks : holds)(name, forwarded), ...body],
   });
 }

@@ -4,6 +4,10 @@ import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
 const program = ({ size = '', flags = '', also = '' }): string => `
 role client external
+role front {
+  add@s(c, id, k) :~ write(c, id, k), server(s)
+  get@s(c, id, k) :~ read(c, id, k), server(s)
+}
 role server${size} sequential {
   relation lastId(c: client, id: int) key (c)
   relation total(k: int, n: int) key (k)
@@ -20,13 +24,15 @@ role server${size} sequential {
   sum@c(id, 0) :~ get(c, id, k), !total(k, _)
   ${also}
 }
-channel add(c: client, id: int, k: int): client -> server
-channel get(c: client, id: int, k: int): client -> server
+channel write(c: client, id: int, k: int): client -> front
+channel read(c: client, id: int, k: int): client -> front
+channel add(c: client, id: int, k: int): front -> server
+channel get(c: client, id: int, k: int): front -> server
 channel added(id: int): server -> client ${flags}
 channel sum(id: int, n: int): server -> client
 workload {
-  issue add(me, id, key) to server until added(id)
-  issue get(me, id, key) to server until sum(id, _)
+  issue write(me, id, key) to front until added(id)
+  issue read(me, id, key) to front until sum(id, _)
   keys 8
   clients 4
   retry 100

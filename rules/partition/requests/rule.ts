@@ -45,10 +45,11 @@ const oneReceiver: Condition = {
   name: 'one-receiver',
   holds: (match) => {
     const { program, role } = match.site;
-    const { filter } = requestsOf(match);
+    const { holders, filter } = requestsOf(match);
     if (filter === null || membersOf(program, role.name) === 1) return yes();
     const unguarded = role.clauses.filter((each) => each.kind === 'now' && !selectsMember(each));
-    const sent = (program.workload?.commands ?? []).map(({ send }) => send.relation);
+    const isOwn = (name: string) => role.clauses.some(({ head }) => head.relation === name);
+    const sent = holders.map(({ name }) => name).filter((name) => !isOwn(name));
     const reached = reachable(sent, (name) => derivedFrom(unguarded, name));
     const open = filter.arrivals.find((name) => reached.has(name));
     if (open === undefined) return yes();

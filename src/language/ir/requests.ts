@@ -7,7 +7,7 @@ export interface RequestHolder {
   readonly name: string;
   readonly client: number;
   readonly id: KeyTerm;
-  /** Where a table of a filter has the key of the request, if it does. */
+  /** Where the key of the request is, in a table of a filter or in a channel to a proxy. */
   readonly key?: KeyTerm;
 }
 

@@ -25,7 +25,7 @@ async function exampleStep(name: string, example: number, index = 0): Promise<Si
 }
 
 /** Replaces text in both programs of a step, and returns why the checker refuses the result. */
-async function problemsWith(step: SingleStep, from: string | RegExp, to: string): Promise<string> {
+async function problemsWith(step: SingleStep, from: string, to: string): Promise<string> {
   const [before, after] = [step.before, step.after].map(printProgram) as [string, string];
   const mutated = after.replace(from, to);
   expect(mutated).not.toBe(after);
@@ -90,12 +90,8 @@ describe('a duplicate filter', () => {
 
   test('is refused if the front gives one request two keys', soak, async () => {
     const step = await exampleStep('partition/requests', 0);
-    const twice = 'add@s(c, id, k + 1) :~ get(c, id, k), server(s)';
-    const problems = await problemsWith(
-      step,
-      /added@c\(id\) :~ add\(c, id, _\)([^]*add.*)client ->/,
-      `${twice}$1server ->`,
-    );
+    const add = 'add@s(c, id, k) :~ write(c, id, k), server(s)';
+    const problems = await problemsWith(step, add, `${add}  ${add.replace('k)', 'k + 1)')}`);
     expect(problems).toContain('each `add` has the key of its request');
   });
 });

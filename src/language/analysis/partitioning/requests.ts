@@ -10,18 +10,20 @@
  */
 
 import { at } from '../../../base/assert.ts';
-import { repeatUntilStable } from '../../../base/collections.ts';
+import { groupBy, repeatUntilStable } from '../../../base/collections.ts';
 import { canonicalJson } from '../../../base/digest.ts';
 import { reachable } from '../../../base/graph.ts';
 import { memoized } from '../../../base/memoized.ts';
 import { type Atom, derivedFrom } from '../../ir/clause.ts';
 import { eventRelations, isEventClause } from '../../ir/events.ts';
 import type { Expression } from '../../ir/expression.ts';
+import type { Program } from '../../ir/program.ts';
 import type { DuplicateFilter, RequestHolder, Requests } from '../../ir/requests.ts';
+import { channelNamed } from '../../ir/schema.ts';
 import { type Component, derivations, interfaceOf, namesOf, readsOf } from '../component.ts';
 import { inferDependencies } from '../dependencies/inference.ts';
 import { type AtomClasses, type CoLocation, coLocationsOf } from './co-location.ts';
-import { copiesOf, isSameValue, ownerOf, valuesAt } from './copies.ts';
+import { copiesOf, isSameValue, ownerOf, type Place, valuesAt } from './copies.ts';
 import type { PartitioningPolicy } from './policies.ts';
 
 export interface RequestPartitioning {
@@ -48,17 +50,56 @@ export const requestPartitionings: (component: Component) => readonly RequestPar
     });
   });
 
-/** Returns the channels that the component reads, and that the workload fills with `me` and `id`. */
+/** Returns the channels that the workload always fills with `me` and `id`, with those two columns. */
+function issuedRequests({ workload }: Program): readonly Place[] {
+  const places = (workload?.commands ?? []).map(({ send: { relation, args } }) => {
+    const client = args.findIndex(({ kind }) => kind === 'me');
+    const id = args.findIndex((arg) => arg.kind === 'variable' && arg.name === 'id');
+    return { role: null, name: relation, terms: [client, id] };
+  });
+  return [...groupBy(places, ({ name }) => name).values()].flatMap((same) => {
+    const isAlike = new Set(same.map(canonicalJson)).size === 1;
+    return isAlike && !at(same, 0).terms.includes(-1) ? same.slice(0, 1) : [];
+  });
+}
+
+/** Returns the sending clauses of the other roles. They may pass a request on, as a proxy does. */
+function proxiesOf({ program, role }: Component): readonly Component[] {
+  return program.roles
+    .filter((each) => each !== role)
+    .map((each) => ({
+      program,
+      role: each,
+      clauses: each.clauses.filter(({ kind }) => kind === 'send'),
+    }));
+}
+
+/** Returns the places that name a request. A third term is its key. */
+function holdersAt(places: readonly Place[]): readonly RequestHolder[] {
+  return places.flatMap(({ name, terms: [client, id, key] }) =>
+    typeof client === 'number' && id !== undefined
+      ? [{ name, client, id, ...(key !== undefined && { key }) }]
+      : [],
+  );
+}
+
+/** Returns the channels on which the component gets requests, from clients or through proxies. */
 function requestChannels(component: Component): readonly RequestHolder[] {
-  const sends = (component.program.workload?.commands ?? []).map(({ send }) => send);
-  return interfaceOf(component).references.flatMap((name) => {
-    const [first, ...others] = sends.flatMap(({ relation, args }) => {
-      const client = args.findIndex(({ kind }) => kind === 'me');
-      const id = args.findIndex((arg) => arg.kind === 'variable' && arg.name === 'id');
-      return relation === name ? [{ name, client, id }] : [];
-    });
-    const isAlike = others.every((each) => canonicalJson(each) === canonicalJson(first));
-    return first !== undefined && isAlike && first.client >= 0 && first.id >= 0 ? [first] : [];
+  const { inputs } = interfaceOf(component);
+  const places = copiesOf(proxiesOf(component), issuedRequests(component.program));
+  return holdersAt(places).filter(({ name }) => inputs.includes(name));
+}
+
+/** Returns the channels before the component's inputs, each with the column that becomes the key. */
+function upstreamHolders(component: Component, keys: Candidate['keys']): readonly RequestHolder[] {
+  const { program } = component;
+  return issuedRequests(program).flatMap((source) => {
+    const columns = [...(channelNamed(program, source.name)?.columns ?? []).keys()];
+    const ways = columns.map((column) =>
+      holdersAt(copiesOf(proxiesOf(component), [{ ...source, terms: [...source.terms, column] }])),
+    );
+    const way = ways.find((holders) => holders.some(({ name, key }) => keys.get(name) === key));
+    return (way ?? []).filter(({ name }) => !keys.has(name));
   });
 }
 
@@ -68,11 +109,10 @@ function holdersFrom(component: Component, sources: readonly RequestHolder[]): H
   const places = sources.map(({ name, client, id }) => {
     return { role: ownerOf(component, name), name, terms: [client, id] };
   });
-  const holders = copiesOf([component], places).flatMap(({ name, terms: [client, id] }) => {
-    const isHolder = references.includes(name) && typeof client === 'number' && id !== undefined;
-    return isHolder ? [[name, { name, client, id }] as const] : [];
-  });
-  return new Map(holders);
+  const holders = holdersAt(copiesOf([component], places));
+  return new Map(
+    holders.filter(({ name }) => references.includes(name)).map((each) => [each.name, each]),
+  );
 }
 
 /** Follows a column through the joins and heads, and returns the first column that it reaches in each name. */
@@ -116,7 +156,13 @@ function partitioningBy(component: Component, candidate: Candidate): RequestPart
   if (filter === undefined) return null;
   return {
     policy: Object.fromEntries([...keys].map(([name, column]) => [name, [column]])),
-    requests: { holders: withKeysInRows(component, candidate, tables), filter },
+    requests: {
+      holders: [
+        ...upstreamHolders(component, keys),
+        ...withKeysInRows(component, candidate, tables),
+      ],
+      filter,
+    },
   };
 }
 
