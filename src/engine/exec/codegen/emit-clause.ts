@@ -8,7 +8,6 @@
  */
 
 import { defined } from '../../../base/assert.ts';
-import { printClause } from '../../../language/ir/print/clause.ts';
 import { type Goal, isRelational } from '../goal.ts';
 import { countsOnDemand, emitGlobalCount, emitVirtualCount } from './aggregate/emit-count.ts';
 import { emitFlushCall, emitGroupTable, emitGroupUpdate } from './aggregate/emit-groups.ts';
@@ -18,7 +17,7 @@ import { ownRecord } from './carry-clause.ts';
 import { deltaJoin } from './emit-delta-join.ts';
 import { typeUnder } from './emit-expression.ts';
 import { emitJoinFunction, JoinWriter, type Mode } from './join-writer.ts';
-import { block, comment, identifier, indent, type Lines, list, range } from './js-source.ts';
+import { block, identifier, indent, type Lines, list, range } from './js-source.ts';
 import {
   type Counting,
   emitDerivation,
@@ -28,7 +27,7 @@ import {
   supportOf,
   targetOf,
 } from './module-context.ts';
-import type { ClausePlan } from './plan/clause-plan.ts';
+import { type ClausePlan, titleOf } from './plan/clause-plan.ts';
 import { deltaOrder } from './plan/delta-join.ts';
 import { matchesEvent, negatesEvent } from './plan/idle-tick.ts';
 import { always } from './storage/dirty-bits.ts';
@@ -45,7 +44,7 @@ export interface CodeSections {
 
 /** Emits a clause, headed by a comment with its source. */
 export function emitClause(context: ModuleContext, plan: ClausePlan): CodeSections {
-  const title = comment(`${plan.clause.id}  ${printClause(plan.clause)}`);
+  const title = titleOf(plan);
   const code = emitByStrategy(context, plan);
   return { ...code, declared: [...title, ...code.declared, ''] };
 }

@@ -52,6 +52,8 @@ const tickVariables: Lines = [
   // A fast-path run: the number of handled inputs, their messages, how many of those precede the
   // first disk write, and the outbox length after the last handled input.
   'let TAKEN = 0, SENT = NOTHING, CUT = 0, DONE = 0;',
+  // True while the fast path replaces a bound whose readers are up to date (emit-move.ts).
+  'let MOVING = false;',
   // False while a tick runs without limits.
   'let LIMITED = true;',
   // A fast path that has committed cannot abort.

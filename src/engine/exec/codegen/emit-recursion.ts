@@ -7,13 +7,12 @@
  */
 
 import { defined } from '../../../base/assert.ts';
-import { printClause } from '../../../language/ir/print/clause.ts';
 import type { CodeSections } from './emit-clause.ts';
 import { emitCanFire, emitFullEvaluation, emitRows, functionName } from './emit-clause.ts';
 import { emitJoinFunction, JoinWriter } from './join-writer.ts';
-import { block, comment, factOf, type Lines, list, range } from './js-source.ts';
+import { block, factOf, type Lines, list, range } from './js-source.ts';
 import { joinGoals, type ModuleContext, tablesOf } from './module-context.ts';
-import type { ClausePlan } from './plan/clause-plan.ts';
+import { type ClausePlan, titleOf } from './plan/clause-plan.ts';
 import { startingArguments } from './plan/delta-join.ts';
 import type { Stratum } from './plan/role-plan.ts';
 
@@ -24,9 +23,10 @@ export function emitRecursiveStratum(
   number: number,
 ): CodeSections {
   const clauses = stratum.clauses.flatMap((plan) => [
-    ...comment(`${plan.clause.id}  ${printClause(plan.clause)}`),
+    ...titleOf(plan),
     ...emitFullEvaluation(context, plan, functionName(plan, 'all'), 'found'),
     ...variantsOf(context, plan).flatMap(({ at, name }) => emitVariant(context, plan, at, name)),
+    '',
   ]);
   const changes = inputsOf(context, stratum).map(({ table }) => table.isChanged);
   const own = stratum.slots.map((slot) => tablesOf(context, slot).derived.isTouched);

@@ -5,7 +5,6 @@
 
 import { defined } from '../../../base/assert.ts';
 import { variablesOf } from '../../../language/ir/expression.ts';
-import { printClause } from '../../../language/ir/print/clause.ts';
 import type { Goal, MatchGoal } from '../goal.ts';
 import { namesIn } from '../goal.ts';
 import {
@@ -16,9 +15,9 @@ import {
   functionName,
 } from './emit-clause.ts';
 import type { JoinWriter } from './join-writer.ts';
-import { block, comment, type Lines, list, literal, range } from './js-source.ts';
+import { block, type Lines, list, literal, range } from './js-source.ts';
 import { emitSend, type ModuleContext } from './module-context.ts';
-import type { ClausePlan } from './plan/clause-plan.ts';
+import { type ClausePlan, titleOf } from './plan/clause-plan.ts';
 import { solutionsDiffer } from './plan/solutions.ts';
 import type { Table } from './storage/table.ts';
 
@@ -113,11 +112,7 @@ function emitStatelessSend(context: ModuleContext, plan: ClausePlan, held: Table
     emitSendOnInsert(context, plan, writer, isNew),
   );
   return {
-    declared: [
-      ...comment(`${plan.clause.id}  ${printClause(plan.clause)}`),
-      ...variants.declared,
-      ...emitRowsFunction(context, plan, 'o'),
-    ],
+    declared: [...titleOf(plan), ...variants.declared, ...emitRowsFunction(context, plan, 'o'), ''],
     // A loaded message that is no longer derived appears in no delta, so assume a change.
     run: [
       ...variants.run,

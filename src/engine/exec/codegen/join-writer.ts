@@ -27,6 +27,7 @@ import {
 } from './emit-expression.ts';
 import { block, identifier, type Lines } from './js-source.ts';
 import { probedColumns } from './plan/access-patterns.ts';
+import type { BoundedGoal } from './plan/bounds.ts';
 import { constrainsOnly } from './plan/logs.ts';
 import type { Table } from './storage/table.ts';
 
@@ -63,12 +64,9 @@ export interface JoinContext {
  * A bound that has moved. Only the facts between its old and new value can change sides, so the
  * goal that is compared with it can use a range scan.
  */
-export interface MovedBound {
+export interface MovedBound extends BoundedGoal {
   /** Statements that declare `low`, `high`, and `count`, the net number of added bounds. */
   readonly between: Lines;
-  /** The arguments of the bounded goal. `column` is the one that is compared. */
-  readonly args: readonly Expression[];
-  readonly column: number;
 }
 
 export interface OrderedGoal {
@@ -92,6 +90,9 @@ interface Known {
 }
 
 const countStep = 'if (--steps < 0) outOfSteps();';
+
+/** Buckets are contiguous in memory and records are not, so this many cost less than one record. */
+const probesPerRecord = 8;
 
 /** Builds one join. Add goals in evaluation order, then call `text` with the innermost code. */
 export class JoinWriter {
@@ -251,9 +252,12 @@ export class JoinWriter {
       return;
     }
     const { moved } = this;
-    const isNear = moved !== null && moved.args === args && columns.length === 0;
+    const isNear =
+      moved?.args === args &&
+      !columns.includes(moved.column) &&
+      moved.offsets.flat().every(({ value }) => isKnown(value, this.bound));
     const { head, test } = isNear
-      ? this.#rangeScan(moved, table, record)
+      ? this.#rangeScan(moved, table, record, { columns, values })
       : table.probe(record, columns, values);
     this.open(head);
     const tests = [...table.holds(record, mode), ...test];
@@ -264,26 +268,42 @@ export class JoinWriter {
   }
 
   /**
-   * Emits a range scan. If as many bounds were added as removed, facts outside `low..high` cannot
+   * Emits a range scan. If as many bounds were added as removed, facts outside `from..to` cannot
    * change sides.
    */
   #rangeScan(
-    { between, column }: MovedBound,
+    { between, column, offsets }: MovedBound,
     table: Table,
     record: string,
+    { columns, values }: Known,
   ): ReturnType<Table['probe']> {
     for (const text of between) this.line(text);
+    const shifts = offsets.map((terms) =>
+      terms.map(({ sign, value }) => ` ${sign} (${this.expression(value)})`).join(''),
+    );
+    const shifted = (end: string, pick: 'min' | 'max'): string =>
+      shifts.length === 1 ? end + shifts[0] : `Math.${pick}(${shifts.map((by) => end + by)})`;
+    this.line(`const from = ${shifted('low', 'min')}, to = ${shifted('high', 'max')};`);
+    // If an offset may overflow, every fact must meet the bound, so that the fault is noticed.
+    const terms = offsets.flat().map(({ value }) => this.expression(value));
+    const sizes = ['low', 'high', ...terms].map((term) => `Math.abs(${term})`).join(' + ');
+    const isMoved = terms.length === 0 ? 'count === 0' : `count === 0 && ${sizes} < 2 ** 53`;
     const { tail } = table;
     if (tail !== null) {
       // Rows beyond the range can stay in the tail if the range is one of sequence numbers.
-      const before = tail.column === column ? 'count === 0 ? high + 1 : Infinity' : undefined;
+      const before = tail.column === column ? `${isMoved} ? to + 1 : Infinity` : undefined;
       this.line(`${tail.unpack(before)};`);
     }
-    // Buckets are contiguous in memory and records are not, so several empty buckets cost less than
-    // one record.
-    this.line(`const isNear = count === 0 && high - low < 8 * N_${table.id};`);
-    const { head, test } = table.probeNear(record, column);
-    return { head, test: [test] };
+    if (columns.length === 0) {
+      this.line(`const isNear = ${isMoved} && to - from < ${probesPerRecord} * N_${table.id};`);
+    } else {
+      // The number of records with these values is unknown, so count as many as it takes.
+      const { head } = table.probe('r', columns, values);
+      this.line(`let gap = ${isMoved} ? to - from : Infinity;`);
+      this.line(`if (gap < Infinity) ${head} if ((gap -= ${probesPerRecord}) < 0) break;`);
+      this.line('const isNear = gap < 0;');
+    }
+    return table.probeNear(record, column, columns, values);
   }
 
   #matchLocal({ when, values }: LocalFact, slot: number, args: readonly Expression[]): void {
@@ -344,17 +364,16 @@ export class JoinWriter {
 
   /**
    * Sets `sg` to the net change in the number of facts that match the goal and pass the tests, and
-   * continues if it is not zero.
+   * continues if it is not zero. `each` emits a loop over the changed records.
    */
-  matchChange(goal: MatchGoal, tests: readonly Goal[]): void {
+  matchChange(goal: MatchGoal, tests: readonly Goal[], each: (record: string) => string): void {
     const record = this.fresh('e');
     const inner = new JoinWriter(this.#context, this);
     inner.#countStep();
     inner.unify(record, goal.slot, goal.args);
     for (const test of tests) inner.goal({ goal: test, mode: 'n' });
     const found = inner.text([`sg += ${record}.n - ${record}.o;`]);
-    const changes = this.#context.tableOf(goal.slot).eachChange(record);
-    this.#pieces.push({ kind: 'lines', lines: ['let sg = 0;', ...block(changes, found)] });
+    this.#pieces.push({ kind: 'lines', lines: ['let sg = 0;', ...block(each(record), found)] });
     this.open('if (sg !== 0)');
   }
 

@@ -4,6 +4,7 @@
  */
 
 import { at, defined, invariant } from '../../../base/assert.ts';
+import type { BoundedGoal } from '../../../engine/exec/codegen/plan/bounds.ts';
 import type { ClausePlan } from '../../../engine/exec/codegen/plan/clause-plan.ts';
 import {
   type DeltaJoin,
@@ -209,7 +210,14 @@ function semiNaive(emission: Emission): Evaluation {
 
 function incremental(emission: Emission): Evaluation {
   const { context, plan } = emission;
-  const options = { isBatch: true, holds: () => false, canProbe: () => true };
+  // The tables of this engine scan only the range of one plain integer bound.
+  const canScanRange = ({ bound, by, slot, column, offsets }: BoundedGoal): boolean => {
+    const { columnTypes } = context.plan;
+    const types = [columnTypes[bound.goal.slot]?.[by], columnTypes[slot]?.[column]];
+    const isPlain = bound.keyColumns.length === 0 && offsets.flat().length === 0;
+    return isPlain && types.every((type) => type?.kind === 'int');
+  };
+  const options = { isBatch: true, holds: () => false, canScanRange };
   const joins = deltaOrder(plan.goals).flatMap((goal) =>
     emitDeltaJoin(emission, planDeltaJoin(context.plan, plan, goal, options)),
   );

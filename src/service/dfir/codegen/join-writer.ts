@@ -4,7 +4,8 @@
  */
 
 import { at, invariant } from '../../../base/assert.ts';
-import type { BoundedGoal, JoinStep } from '../../../engine/exec/codegen/plan/delta-join.ts';
+import type { BoundedGoal } from '../../../engine/exec/codegen/plan/bounds.ts';
+import type { JoinStep } from '../../../engine/exec/codegen/plan/delta-join.ts';
 import {
   type AbsentGoal,
   bindingOf,

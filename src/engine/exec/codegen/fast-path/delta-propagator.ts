@@ -14,13 +14,12 @@ import { emitFlushCall, emitGroupUpdate } from '../aggregate/emit-groups.ts';
 import { groupKind, isIncrementalAggregate } from '../aggregate/group-kind.ts';
 import { carriedGoal, ownGoal, ownRecord } from '../carry-clause.ts';
 import { emitCanFire, emitRows, functionName, type PendingInsertions } from '../emit-clause.ts';
-import { deltaJoin } from '../emit-delta-join.ts';
+import { deltaJoin, planJoin } from '../emit-delta-join.ts';
 import { emitSendOnInsert, isKnownFromState } from '../emit-send.ts';
 import type { JoinWriter } from '../join-writer.ts';
 import { block, type Lines, list } from '../js-source.ts';
 import { type ModuleContext, supportOf, tablesOf } from '../module-context.ts';
-import { boundTestsOf } from '../plan/bounds.ts';
-import type { ClausePlan } from '../plan/clause-plan.ts';
+import { type ClausePlan, titleOf } from '../plan/clause-plan.ts';
 import { deltaOrder } from '../plan/delta-join.ts';
 import {
   carriersOf,
@@ -40,6 +39,7 @@ import {
 import { emitWillBeCarried } from '../storage/emit-tick.ts';
 import type { Table } from '../storage/table.ts';
 import { emitAppend } from './emit-log.ts';
+import { boundReadersOf, emitMove } from './emit-move.ts';
 import { emitOthersFilled, incrementalReaders } from './readers.ts';
 
 /** Collects the propagation functions that all fast paths of a role share. */
@@ -157,6 +157,7 @@ export class DeltaPropagator {
         ...text,
         ...this.#emitCarry(slot, table),
         ...this.#emitRetract(slot, table),
+        ...emitMove(this.#context, slot),
         ...dropUncarried,
       ];
     });
@@ -213,6 +214,7 @@ export class DeltaPropagator {
   #emitSingleDeltaJoins(slot: number): { readonly declared: Lines; readonly calls: Lines } {
     const declared: string[] = [];
     const calls: string[] = [];
+    const boundReaders = boundReadersOf(this.#context, slot);
     for (const reader of this.#readers(slot)) {
       if (reader.strategy !== 'delta') continue;
       for (const [at, goal] of reader.goals.entries()) {
@@ -222,10 +224,13 @@ export class DeltaPropagator {
         if (others.some((other) => matchesEvent(this.#context.plan, other))) continue;
         const name = functionName(reader, `one${at}`);
         const writer = deltaJoin(this.#context, reader, at, 'one');
-        declared.push(...block(`function ${name}(e)`, this.#emitSolution(reader, writer)));
+        const solution = this.#emitSolution(reader, writer);
+        declared.push(...titleOf(reader), ...block(`function ${name}(e, replaced)`, solution), '');
         // A deleted fact is not carried.
         const holds = ownRecord(this.#context, reader, writer) === 'e' ? 'e.n === 1 && ' : '';
-        calls.push(`if (${holds}${emitOthersFilled(this.#context, reader, goal)}) ${name}(e);`);
+        const isFilled = emitOthersFilled(this.#context, reader, goal);
+        const hasSeen = boundReaders.some((each) => each.goal === goal) ? '!MOVING && ' : '';
+        calls.push(`if (${hasSeen}${holds}${isFilled}) ${name}(e, null);`);
       }
       if (isIncrementalAggregate(reader)) calls.push(...this.#flush(reader));
     }
@@ -241,10 +246,10 @@ export class DeltaPropagator {
     if (this.#table(slot).options.carry !== 'none') return false;
     for (const reader of this.#readers(slot)) {
       if (reader.strategy !== 'delta') continue;
-      for (const goal of reader.goals) {
+      for (const [at, goal] of reader.goals.entries()) {
         if (!readsSlot(goal, slot)) continue;
-        if (goal.kind === 'absent' && goal.tests.length > 0) return true;
-        if (goal.kind === 'match' && boundTestsOf(reader, goal) !== null) return true;
+        const { kind } = planJoin(this.#context, reader, at, 'each').start;
+        if (kind === 'negation' || kind === 'bound') return true;
       }
     }
     return false;

@@ -10,6 +10,7 @@ import type { ModuleContext } from '../module-context.ts';
 import { carriersOf, countGoalsOn } from '../plan/idle-tick.ts';
 import type { DeltaPropagator } from './delta-propagator.ts';
 import { emitDropRows } from './emit-log.ts';
+import { emitMoveCall } from './emit-move.ts';
 import { emitOverwrite } from './emit-overwrite.ts';
 import { emitRetraction, type Retraction } from './emit-retraction.ts';
 import { bailOut } from './locals.ts';
@@ -59,7 +60,7 @@ export function emitCommit(
       );
     }
     return block(`of_${id}:`, [
-      ...emitReplaceInPlace(context, id, ofSlot),
+      ...emitReplacement(context, id, ofSlot),
       ...emitInsertThenRetract(context, id, ofSlot),
     ]);
   });
@@ -110,9 +111,9 @@ function orderChanges(
 
 /**
  * Emits the case in which only the first insertion and the first retraction happen, and one fact
- * replaces another. It ends the block of the table.
+ * replaces another. An overwrite ends the block of the table.
  */
-function emitReplaceInPlace(
+function emitReplacement(
   context: ModuleContext,
   id: string,
   { insertions, retractions }: Changes,
@@ -122,7 +123,10 @@ function emitReplaceInPlace(
   if (insertion === undefined || retraction === undefined) return [];
   const others = [...otherInsertions, ...otherRetractions.map(({ local }) => local)];
   const when = [insertion.when, ...others.map((each) => `!(${each.when})`)].join(' && ');
-  return emitOverwrite(context, { ...insertion, when }, retraction, `of_${id}`);
+  return [
+    ...emitOverwrite(context, { ...insertion, when }, retraction, `of_${id}`),
+    ...emitMoveCall(context, { ...insertion, when }, retraction),
+  ];
 }
 
 function emitInsertThenRetract(

@@ -6,7 +6,7 @@
 
 import { defined } from '../../../../base/assert.ts';
 import { type Expression, variablesOf } from '../../../../language/ir/expression.ts';
-import { isRelational, namesIn, testsOf } from '../../goal.ts';
+import { isRelational, namesIn } from '../../goal.ts';
 import { carriedGoal, ownGoal } from '../carry-clause.ts';
 import { boundOf } from '../emit-delta-join.ts';
 import { JoinWriter, type LocalFact } from '../join-writer.ts';
@@ -123,7 +123,7 @@ function emitMovedBound(context: ModuleContext, reader: ClausePlan, slot: number
   const own = carriedGoal(context, reader) === null ? null : ownGoal(context, reader);
   const [negated, ...others] = reader.goals.filter((goal) => goal !== own);
   if (own === null || others.length > 0 || negated?.kind !== 'absent') return null;
-  const bound = boundOf(context, [own], negated, testsOf(negated));
+  const bound = boundOf(context, reader, [own], negated);
   if (bound === null) return null;
   const register = context.join.tableOf(slot);
   const [from, to] = [register.column('old', bound.by), `new${bound.by}`];

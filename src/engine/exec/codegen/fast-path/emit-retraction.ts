@@ -5,7 +5,6 @@
 
 import { defined } from '../../../../base/assert.ts';
 import { type Expression, substitute, variable } from '../../../../language/ir/expression.ts';
-import { printClause } from '../../../../language/ir/print/clause.ts';
 import {
   type AbsentGoal,
   boundBy,
@@ -19,9 +18,9 @@ import {
 import { carriedGoal, ownGoal } from '../carry-clause.ts';
 import { boundOf } from '../emit-delta-join.ts';
 import { JoinWriter, type LocalFact } from '../join-writer.ts';
-import { comment, indent, type Lines } from '../js-source.ts';
+import { indent, type Lines } from '../js-source.ts';
 import type { ModuleContext } from '../module-context.ts';
-import type { ClausePlan } from '../plan/clause-plan.ts';
+import { type ClausePlan, titleOf } from '../plan/clause-plan.ts';
 import { carriersOf, negatesEvent } from '../plan/idle-tick.ts';
 import { solutionsDiffer } from '../plan/solutions.ts';
 
@@ -87,7 +86,7 @@ export function emitRetraction(
   );
   const others = countImpliesBody(context, plan) ? [own] : body;
   const tests = testsOf(negated);
-  const bound = boundOf(context, others, negated, tests);
+  const bound = boundOf(context, plan, others, negated);
   if (bound !== null && before !== null) {
     const [from, to] = [before.values[bound.by], local.values[bound.by]];
     const between = [
@@ -110,7 +109,7 @@ export function emitRetraction(
     ? `${table.support(record, 'k')} === ${plan.strategy === 'delta' ? 1 : 0}`
     : 'true';
   const text = writer.text([`if (${alone}) ${retract(record)}`]);
-  return [...comment(printClause(plan.clause)), '{', ...indent(text), '}'];
+  return [...titleOf(plan), '{', ...indent(text), '}'];
 }
 
 /** Renames the existential variables of a negated goal, so that it can be joined a second time. */

@@ -14,7 +14,6 @@
 
 import { defined } from '../../../../base/assert.ts';
 import { isOperator } from '../../../../language/ir/buckets.ts';
-import { printClause } from '../../../../language/ir/print/clause.ts';
 import {
   type AbsentGoal,
   type Goal,
@@ -34,9 +33,9 @@ import {
   type LocalFact,
   type Mode,
 } from '../join-writer.ts';
-import { comment, identifier, indent, type Lines, range } from '../js-source.ts';
+import { identifier, indent, type Lines, range } from '../js-source.ts';
 import { emitSend, type ModuleContext } from '../module-context.ts';
-import type { ClausePlan } from '../plan/clause-plan.ts';
+import { type ClausePlan, titleOf } from '../plan/clause-plan.ts';
 import { idleClauses, isEmptyWhenIdle, matchesEvent } from '../plan/idle-tick.ts';
 import { isPartial } from '../plan/partial.ts';
 import { isCount, solutionsDiffer } from '../plan/solutions.ts';
@@ -135,6 +134,7 @@ export class FastPathWriter {
         const local = this.#localFacts.get(slot);
         if (local !== undefined) this.#localFacts.set(slot, this.#locals.propagated(local));
         this.#discardIfStored(slot);
+        this.#bailOutIfMerged(slot);
       }
     }
   }
@@ -178,7 +178,7 @@ export class FastPathWriter {
   }
 
   #add(plan: ClausePlan, lines: Lines): void {
-    if (lines.length > 0) this.#lines.push(...comment(printClause(plan.clause)), ...lines);
+    if (lines.length > 0) this.#lines.push(...titleOf(plan), ...lines);
   }
 
   #derive(plan: ClausePlan): void {
@@ -300,6 +300,17 @@ export class FastPathWriter {
     this.#lines.push(
       `if (${when} && ${table.isNonEmpty}) { const r = ${table.seek}(${values.join(', ')}); if (r !== null && r.n === 1) ${when} = false; }`,
     );
+  }
+
+  /**
+   * Only a full tick can merge a new fact into a persistent lattice. Bailing out at once spares the
+   * joins with that fact, which scan a relation if it is a bound.
+   */
+  #bailOutIfMerged(slot: number): void {
+    const { isLattice, persisted } = this.#context.plan;
+    const local = this.#localFacts.get(slot);
+    if (local === undefined || isLattice[slot] !== true || !persisted.has(slot)) return;
+    this.#lines.push(`if (${local.when}) ${bailOut}`);
   }
 
   /** Emits the body around `found`, once for each combination of local and stored facts. */

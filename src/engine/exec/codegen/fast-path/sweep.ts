@@ -10,15 +10,15 @@
  */
 
 import { type Expression, variablesOf } from '../../../../language/ir/expression.ts';
-import { printClause, printLiteral } from '../../../../language/ir/print/clause.ts';
+import { printLiteral } from '../../../../language/ir/print/clause.ts';
 import { printExpression } from '../../../../language/ir/print/expression.ts';
 import { type Goal, isRelational, namesIn } from '../../goal.ts';
 import { ownGoal } from '../carry-clause.ts';
 import { emitCanFire } from '../emit-clause.ts';
 import { JoinWriter } from '../join-writer.ts';
-import { block, comment, type Lines } from '../js-source.ts';
+import { block, type Lines } from '../js-source.ts';
 import type { ModuleContext } from '../module-context.ts';
-import type { ClausePlan } from '../plan/clause-plan.ts';
+import { type ClausePlan, titleOf } from '../plan/clause-plan.ts';
 import { carriersOf, countGoalsOn } from '../plan/idle-tick.ts';
 import { isConstant, occursOnce } from '../plan/solutions.ts';
 
@@ -114,7 +114,7 @@ export function emitSweep({ join }: ModuleContext, { marks }: Sweep): Lines {
   const values = row.map((_, at) => `c${at} = ${constants.get(at) ?? table.column('r', at)}`);
   const { id, parameters } = table;
   return [
-    ...comment(printClause(marks.clause)),
+    ...titleOf(marks),
     ...(table.tail?.sweep(constants) ?? []),
     ...block(table.probeRecords('r', [], []).head, [
       `const ${[...values, `marked = ${table.seek}(${parameters})`].join(', ')};`,

@@ -1,8 +1,10 @@
 /** The compiler's decisions about one clause. */
 import type { Clause } from '../../../../language/ir/clause.ts';
 import type { Expression } from '../../../../language/ir/expression.ts';
+import { printClause } from '../../../../language/ir/print/clause.ts';
 import { type Goal, isRelational } from '../../goal.ts';
 import type { HeadPlan } from '../../head.ts';
+import { comment, type Lines } from '../js-source.ts';
 
 /**
  * How a clause is evaluated:
@@ -38,4 +40,9 @@ export function readsOf(
 ): readonly number[] {
   const atoms = [...goals.filter(isRelational), ...defaultDomains];
   return [...new Set(atoms.map(({ slot }) => slot))];
+}
+
+/** Emits the comment above a clause's code. runtime/meter.ts finds the code by it. */
+export function titleOf({ clause }: ClausePlan): Lines {
+  return comment(`${clause.id}  ${printClause(clause)}`);
 }

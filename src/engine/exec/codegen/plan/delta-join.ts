@@ -8,22 +8,21 @@
  */
 
 import { defined, invariant } from '../../../../base/assert.ts';
+import { sortedBy } from '../../../../base/order.ts';
 import {
   type Expression,
   variable,
   variablesOf,
   WILDCARD,
 } from '../../../../language/ir/expression.ts';
+import { type AbsentGoal, canMatch, type Goal, type MatchGoal, orderGoals } from '../../goal.ts';
 import {
-  type AbsentGoal,
-  canMatch,
-  type Goal,
-  type MatchGoal,
-  namesIn,
-  orderGoals,
-  testsOf,
-} from '../../goal.ts';
-import { boundTestsOf, isComparison } from './bounds.ts';
+  type Bound,
+  type BoundedGoal,
+  boundedGoalOf,
+  negatedBound,
+  positiveBound,
+} from './bounds.ts';
 import type { ClausePlan } from './clause-plan.ts';
 import type { RolePlan } from './role-plan.ts';
 
@@ -52,23 +51,19 @@ export type DeltaStart =
     }
   /**
    * A relation that only bounds other facts (bounds.ts). Most solutions are unaffected, so each gets
-   * the net weight of the changed facts that pass `tests`.
+   * the net weight of the changed facts that agree on `columns` and pass `tests`.
    */
-  | { readonly kind: 'bound'; readonly tests: readonly Goal[] };
+  | {
+      readonly kind: 'bound';
+      readonly args: readonly Expression[];
+      readonly columns: readonly number[];
+      readonly tests: readonly Goal[];
+    };
 
 /** A goal, and whether it reads the facts of the previous tick instead of this one. */
 export interface JoinStep {
   readonly goal: Goal;
   readonly isOld: boolean;
-}
-
-/** A goal whose facts can change sides only between the old and the new value of a bound. */
-export interface BoundedGoal {
-  /** The arguments of the bounded goal, which identify it, and the column that is compared. */
-  readonly args: readonly Expression[];
-  readonly column: number;
-  /** The column of the changed relation that holds the bound. */
-  readonly by: number;
 }
 
 export interface DeltaJoin {
@@ -84,8 +79,8 @@ export interface DeltaOptions {
   readonly isBatch: boolean;
   /** Whether a goal is known to hold, so that the join can leave it out. */
   readonly holds: (goal: Goal) => boolean;
-  /** Whether the facts of a slot can be looked up by any column. */
-  readonly canProbe: (slot: number) => boolean;
+  /** Whether the generator can scan just the range that the bound has crossed. */
+  readonly canScanRange: (bounded: BoundedGoal) => boolean;
 }
 
 /** Returns the indexes of the goals in join order. */
@@ -126,21 +121,28 @@ export function planDeltaJoin(
       const goal = defined(goals[next], 'a goal');
       return { goal, isOld: ranks.indexOf(goal) > ranks.indexOf(changed) };
     });
-  const tests = options.isBatch && changed.kind === 'match' ? boundTestsOf(plan, changed) : null;
-  if (tests !== null) {
-    const goals = others.filter((goal) => !tests.includes(goal));
-    const bounded = boundedGoalOf(role, goals, changed, tests, options.canProbe);
-    return { changed, start: { kind: 'bound', tests }, steps: stepsOf(goals, []), bounded };
-  }
-  if (changed.kind === 'absent' && changed.tests.length > 0) {
-    const columns = sharedColumns(plan, changed);
+  const fromBound = (bound: Bound): DeltaJoin => {
+    const { tests, keyColumns: columns } = bound;
     const args = changed.args.map((arg, column) => (columns.includes(column) ? arg : WILDCARD));
-    const bounded =
-      columns.length > 0
-        ? null
-        : boundedGoalOf(role, others, changed, testsOf(changed), options.canProbe);
-    const start = { kind: 'negation', args, columns } as const;
-    return { changed, start, steps: stepsOf(others, args), bounded };
+    const goals = others.filter((goal) => !tests.includes(goal));
+    const bounded = boundedGoalOf(role, goals, bound, options.canScanRange);
+    // Of several scans, the one over the range comes first.
+    const isBounded = (goal: Goal): boolean => goal.kind === 'match' && goal.args === bounded?.args;
+    const steps = stepsOf(
+      sortedBy(goals, (goal) => (isBounded(goal) ? 0 : 1)),
+      args,
+    );
+    const kind = changed.kind === 'match' ? 'bound' : 'negation';
+    return { changed, start: { kind, args, columns, tests }, steps, bounded };
+  };
+  if (changed.kind === 'absent' && changed.tests.length > 0) {
+    return fromBound(negatedBound(plan, changed));
+  }
+  const bound = changed.kind === 'match' ? positiveBound(plan, changed) : null;
+  if (bound !== null) {
+    const join = fromBound(bound);
+    // Without a range, one scan still serves all changes of a tick.
+    if (join.bounded !== null || (options.isBatch && bound.keyColumns.length === 0)) return join;
   }
   const { args, deferred } = startingArguments(changed.args, new Set());
   const columns = [...args.keys()].filter((column) => args[column]?.kind !== 'wildcard');
@@ -166,47 +168,4 @@ export function startingArguments(
     return left;
   });
   return { args: simple, deferred };
-}
-
-/** Returns the columns on which a negated goal joins the rest of the clause. */
-function sharedColumns({ goals }: ClausePlan, { args }: AbsentGoal): readonly number[] {
-  const others = new Set(goals.filter(({ kind }) => kind === 'match').flatMap(namesIn));
-  return args.flatMap((arg, column) =>
-    arg.kind === 'variable' && others.has(arg.name) ? [column] : [],
-  );
-}
-
-/**
- * Finds the goal that one integer column of the changed relation bounds through a single
- * comparison. Returns null if there is none.
- */
-export function boundedGoalOf(
-  role: RolePlan,
-  others: readonly Goal[],
-  changed: MatchGoal | AbsentGoal,
-  tests: readonly Goal[],
-  canProbe: DeltaOptions['canProbe'],
-): BoundedGoal | null {
-  const [test] = tests;
-  if (tests.length !== 1 || test?.kind !== 'test') return null;
-  const { expression } = test;
-  if (expression.kind !== 'binary' || !isComparison(expression)) return null;
-  const { left, right } = expression;
-  if (left.kind !== 'variable' || right.kind !== 'variable') return null;
-  const isInteger = (slot: number, column: number): boolean =>
-    role.columnTypes[slot]?.[column]?.kind === 'int';
-  const columnOf = (args: readonly Expression[], { name }: typeof left): number =>
-    args.findIndex((arg) => arg.kind === 'variable' && arg.name === name);
-  // One side of the comparison is the bound. The changed goal must ignore its other columns.
-  const by = Math.max(columnOf(changed.args, left), columnOf(changed.args, right));
-  const isAlone = changed.args.every((arg, at) => at === by || arg.kind === 'wildcard');
-  if (by === -1 || !isAlone || !isInteger(changed.slot, by)) return null;
-  const bounded = columnOf(changed.args, left) === -1 ? left : right;
-  for (const goal of others) {
-    if (goal.kind !== 'match' || role.isSmall[goal.slot] === true) continue;
-    const column = columnOf(goal.args, bounded);
-    if (column === -1 || !canProbe(goal.slot) || !isInteger(goal.slot, column)) continue;
-    return { args: goal.args, column, by };
-  }
-  return null;
 }

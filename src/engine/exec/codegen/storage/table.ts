@@ -260,17 +260,30 @@ export class Table {
   }
 
   /**
-   * Emits a loop over the records whose column lies in `low..high`, or over all records if `isNear`
-   * is false at run time.
+   * Like `probeRecords`. If `isNear` is true at run time, the loop visits only the records whose
+   * `column` lies in `from..to`.
    */
-  probeNear(record: string, column: number): { readonly head: string; readonly test: string } {
-    const all = this.#chain(record, [], []);
-    const near = this.#chain(record, [column], ['near']);
+  probeNear(
+    record: string,
+    column: number,
+    columns: readonly number[],
+    values: readonly string[],
+  ): Loop {
+    const all = this.#chain(record, columns, values);
+    const at = columns.filter((each) => each < column).length;
+    const near = this.#chain(
+      record,
+      columns.toSpliced(at, 0, column),
+      values.toSpliced(at, 0, 'near'),
+    );
     const first = `isNear ? ${near.first} : ${all.first}`;
     const next = `isNear ? ${near.next} : ${all.next}`;
+    const eachValue =
+      'for (let near = isNear ? from : 0, last = isNear ? to : 0; near <= last; near++)';
+    const isInRange = `(!isNear || ${this.column(record, column)} === near)`;
     return {
-      head: `for (let near = isNear ? low : 0, last = isNear ? high : 0; near <= last; near++) ${loopOver(record, { first, next })}`,
-      test: `(!isNear || ${this.column(record, column)} === near)`,
+      head: `${eachValue} ${loopOver(record, { first, next })}`,
+      test: [isInRange, ...this.#tests(record, columns, values)],
     };
   }
 
