@@ -33,6 +33,7 @@ import { assess } from './extract/requirements.ts';
 import { checkLaws } from './lattice/check.ts';
 import type { ServiceSpace } from './rewrite/services.ts';
 import { alternativesOf } from './search/alternatives.ts';
+import { bottleneckTimeOf } from './search/bottleneck.ts';
 import { assumedBy, bestCheckedPlan, type CheckedPlan } from './search/certified.ts';
 import { type Found, PlanSearch } from './search/plan-search.ts';
 import { allowsFixed, hasRequirements, type OptimizeRequest, report } from './search/request.ts';
@@ -127,6 +128,7 @@ async function complete(
   const plan: UncheckedPlan = {
     ...found,
     ...requirementsOf(best, search, request),
+    ...bottleneckTimeOf(best, found.plan.predicted.bottleneck),
     ...(!isAlternative && {
       alternatives: await runTimeSliced(alternativesOf(best), search.request.signal),
       ...(await adviceFor(best, search, solver)),

@@ -127,8 +127,9 @@ export class CompiledEvaluator implements BatchEvaluator {
   }
 
   /** The full ticks so far, and the blocks that the current code has run if it counts them. */
-  get counts(): { readonly fullTicks: number; readonly blocks: number } {
-    return { fullTicks: this.#fullTicks, blocks: this.#machine.blocks };
+  get counts(): { readonly fullTicks: number } & Pick<Machine, 'blocks' | 'clauseBlocks'> {
+    const { blocks, clauseBlocks } = this.#machine;
+    return { fullTicks: this.#fullTicks, blocks, clauseBlocks };
   }
 
   /** Returns the names of the relations that carry at least this many facts. */

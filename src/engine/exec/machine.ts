@@ -91,6 +91,13 @@ export class Machine {
     return this.#meter.blocks;
   }
 
+  /** By clause id: those of the blocks that belong to its own code. */
+  get clauseBlocks(): ReadonlyMap<string, number> {
+    return new Map(
+      this.code.clauseIds.map((id, index) => [id, at(this.#meter.clauseBlocks, index)]),
+    );
+  }
+
   /** Whether an empty tick would change and send nothing. */
   get settled(): boolean {
     return this.#settled;

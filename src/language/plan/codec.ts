@@ -162,6 +162,14 @@ const span = z.object({ start: count, end: count });
 
 const obstacle = z.object({ rule: z.string(), line: z.int().positive(), span, reason: z.string() });
 
+const bottleneckTime = z.object({
+  role: z.string(),
+  messages: amount,
+  disk: amount,
+  fullTicks: amount,
+  clauses: z.array(z.object({ file: z.string(), line: z.int().positive(), span, share: amount })),
+});
+
 const blocked = obstacle.extend({
   role: z.string(),
   counterexample: texts,
@@ -263,6 +271,7 @@ const schema: z.ZodType<PlanDocument> = z.object({
   logs: z.array(logStatus).exactOptional(),
   survives: survival.exactOptional(),
   requirements: assessment.exactOptional(),
+  bottleneckTime: bottleneckTime.exactOptional(),
   alternatives: z.array(alternative).exactOptional(),
   replication: z.array(z.string()).exactOptional(),
   certificate,

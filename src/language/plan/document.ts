@@ -42,6 +42,8 @@ export interface PlanDocument {
   readonly original: Deployment;
   /** The deployment of `ir`. */
   readonly plan: Deployment & { readonly channels: readonly PlanChannel[] };
+  /** Where the plan's bottleneck spends its time. Absent for the gateway, and in older plans. */
+  readonly bottleneckTime?: BottleneckTime;
   /** The failures after which the plan still answers. Absent in plans of earlier versions. */
   readonly survives?: Survival;
   /** Absent if the request has neither a requirement nor a problem. */
@@ -75,6 +77,25 @@ export interface PlanDocument {
   readonly diagnoses: readonly RoleDiagnosis[];
   /** Sentences on how lattice state is replicated, or why it is not. Absent if there is none. */
   readonly replication?: readonly string[];
+}
+
+/** Predicted shares of the time of a role's busiest process, from 0 to 1. Clauses take the rest. */
+export interface BottleneckTime {
+  readonly role: string;
+  /** Receiving and sending messages, which includes waking up. */
+  readonly messages: number;
+  readonly disk: number;
+  /** The overhead of the ticks off the fast path. */
+  readonly fullTicks: number;
+  /** Up to three clauses, the most expensive first. */
+  readonly clauses: readonly CostlyClause[];
+}
+
+/** A statement of the original program, with the share of all clauses that come from it. */
+export interface CostlyClause extends Pick<Obstacle, 'line' | 'span'> {
+  /** The main file or an imported one. */
+  readonly file: string;
+  readonly share: number;
 }
 
 export interface LogStatus {

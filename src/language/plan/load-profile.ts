@@ -35,7 +35,9 @@ export interface LoadProfile {
 export interface Saturation {
   /** By role. */
   readonly ticks: Readonly<Record<string, TickCounts>>;
-  /** The same if the messages of other processes overtake each other, as those of partitions do. */
+  /** By role and clause id: the blocks of the clause's own code, without those of tables. */
+  readonly clauseBlocks: Readonly<Record<string, Readonly<Record<string, number>>>>;
+  /** Like `ticks`, if messages overtake each other, as those of partitions do. */
   readonly reordered: Readonly<Record<string, TickCounts>>;
   /** The relations, as `role.relation`, that are too large for the caches. */
   readonly largeRelations: readonly string[];

@@ -50,8 +50,16 @@ export function declaresCosts({ functions }: Program): boolean {
 
 /** Returns microseconds per command. `routeTimes` replaces the routes that the program declares. */
 export function functionTime(view: ComponentView, load: RoleLoad, routeTimes?: RouteTimes): number {
-  const { program, component } = view;
-  if (!declaresCosts(program)) return 0;
+  return sum(clauseFunctionTimes(view, load, routeTimes));
+}
+
+/** Like `functionTime`, for each clause of the component. Empty if no function has a cost. */
+export function clauseFunctionTimes(
+  { program, component }: ComponentView,
+  load: RoleLoad,
+  routeTimes?: RouteTimes,
+): readonly number[] {
+  if (!declaresCosts(program)) return [];
   const timeOf = evaluationTimer(program.functions);
   const resultsOf = ({ id }: Clause): number => load.sent[id]?.messages ?? load.derived[id] ?? 0;
   // The profile has a forward only at its sender.
@@ -79,7 +87,7 @@ export function functionTime(view: ComponentView, load: RoleLoad, routeTimes?: R
       results * (routeTimes?.get(head.relation) ?? timeOf(route))
     );
   };
-  return sum(component.clauses.map(clauseTime));
+  return component.clauses.map(clauseTime);
 }
 
 function isScan(literal: Literal): boolean {

@@ -6,8 +6,8 @@ import { positionAt, type Source, type Span } from '../../base/source.ts';
 import type { ClausePlaces } from '../../engine/exec/fault.ts';
 import type { Clause } from '../../language/ir/clause.ts';
 import type { Role } from '../../language/ir/program.ts';
-import { channelNamed } from '../../language/ir/schema.ts';
 import { sourceClause } from '../../language/plan/source-clause.ts';
+import { spanOfClause } from '../../language/syntax/clause-span.ts';
 import type { Texts } from './load.ts';
 
 /** Returns `file:line`. */
@@ -16,20 +16,12 @@ export function placeOfSpan(source: Source, span: Span): string {
   return `${basename(file.name)}:${positionAt(file.index, file.span.start).line}`;
 }
 
-/**
- * Locates the clauses that run. A clause of a plan stands for its source in the original. A
- * template that sends one of the user's messages stands for the declaration of that channel.
- */
+/** Locates the clauses that run. A clause of a plan stands for its source in the original. */
 export function clausePlaces(texts: Texts): ClausePlaces {
   const { running, base: original = texts.original } = texts;
   const spanOf = (role: Role, clause: Clause): Span | undefined => {
     const source = running === original ? clause : sourceClause(original.program, role, clause);
-    if (source === null) return undefined;
-    const { relation } = source.head;
-    const span = original.spans.clause(source.id);
-    const channel = channelNamed(original.written, relation) && original.spans.channel(relation);
-    const fileOf = (each: Span): string => locationOf(original.source, each).name;
-    return span && channel && fileOf(span) !== fileOf(channel) ? channel : span;
+    return source === null ? undefined : spanOfClause(original, source);
   };
   const places = running.program.roles.flatMap((role) =>
     role.clauses.flatMap((clause) => {

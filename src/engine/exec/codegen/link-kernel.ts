@@ -30,9 +30,10 @@ interface SourceClause
 }
 
 /** Parses lazily, because some callers only read the code. */
-const build = memoized(({ text, countsBlocks }: RoleSource) =>
-  instantiate(countsBlocks ? withBlockCounts(text) : text),
-);
+const build = memoized(({ text, clauses, countsBlocks }: RoleSource) => {
+  const ids = clauses.map(({ id }) => id);
+  return instantiate(countsBlocks ? withBlockCounts(text, ids) : text);
+});
 
 /** Returns a factory of kernels, one per machine. `mergings` is by slot, with null for no lattice. */
 export function linkKernel(

@@ -48,25 +48,25 @@ const idle = { ms: 1000, waitsMax: 5000 };
 export function* countTicks(deployment: Deployment, started: Started): TimeSliced<Saturation> {
   const run = new SaturatedRun(deployment, started);
   yield* run.serveAllClients();
-  const ticks = yield* countRound(run);
+  const { ticks, clauseBlocks } = yield* countRound(run);
   const largeRelations = run.nodes.flatMap(({ evaluator, process }) =>
     evaluator.relationsWith(largeFactsMin).map((name) => `${process.role}.${name}`),
   );
   run.reorders = true;
-  const reordered = yield* countRound(run);
+  const { ticks: reordered } = yield* countRound(run);
   run.reorders = false;
   const deferredWrites = yield* countDeferredWrites(run, deployment.clients);
-  return { ticks, reordered, largeRelations, deferredWrites };
+  return { ticks, clauseBlocks, reordered, largeRelations, deferredWrites };
 }
 
 /** A table that reaches this size in two rounds has a fact for each client, or for each of many keys. */
 const largeFactsMin = 256;
 
-function* countRound(run: SaturatedRun): TimeSliced<Readonly<Record<string, TickCounts>>> {
+function* countRound(run: SaturatedRun): TimeSliced<Pick<Saturation, 'ticks' | 'clauseBlocks'>> {
   const before = run.nodes.map(({ evaluator }) => evaluator.counts);
   for (const node of run.nodes) node.round = newRound();
   const commands = yield* run.serveAllClients();
-  if (commands === 0) return {};
+  if (commands === 0) return { ticks: {}, clauseBlocks: {} };
   const counts = run.nodes.map(({ process, evaluator, round }, index) => {
     const { senders, receivers, changes } = round;
     const written = changes.flat().flatMap(({ added, removed }) => [...added, ...removed]);
@@ -80,7 +80,12 @@ function* countRound(run: SaturatedRun): TimeSliced<Readonly<Record<string, Tick
       flushes: Number(written.length > 0),
       sockets: receivers.size,
     };
-    return { role: process.role, ticks: mapTickCounts((name) => totals[name] / commands) };
+    const ticks = mapTickCounts((name) => totals[name] / commands);
+    const byClause = [...evaluator.counts.clauseBlocks].map(([id, blocks]) => {
+      const earlier = at(before, index).clauseBlocks.get(id) ?? 0;
+      return [id, (blocks - earlier) / commands] as const;
+    });
+    return { role: process.role, ticks, byClause: Object.fromEntries(byClause) };
   });
   const busiest = [...groupBy(counts, ({ role }) => role).values()].map((members) =>
     at(
@@ -88,7 +93,10 @@ function* countRound(run: SaturatedRun): TimeSliced<Readonly<Record<string, Tick
       0,
     ),
   );
-  return Object.fromEntries(busiest.map(({ role, ticks }) => [role, ticks]));
+  return {
+    ticks: Object.fromEntries(busiest.map(({ role, ticks }) => [role, ticks])),
+    clauseBlocks: Object.fromEntries(busiest.map(({ role, byClause }) => [role, byClause])),
+  };
 }
 
 /** Lets the timers run without commands, and counts what they write. */

@@ -37,6 +37,7 @@ import { fitTable, labelled, table, truncate, wrap } from '../terminal/layout.ts
 import type { Stream } from '../terminal/terminal.ts';
 import { alternativeLines, searchSummary } from './alternatives.ts';
 import { blockedLines } from './blocked.ts';
+import { bottleneckTimeLines } from './bottleneck-time.ts';
 import { certificateLines, refutedRewriteTexts, unsafeLines } from './certificate.ts';
 import {
   earlyStopText,
@@ -114,13 +115,15 @@ export function optimizeReport(
     ...closingLines(context, columns),
   ];
   const hasLines = (lines: readonly string[]): boolean => lines.length > 0;
-  // The advice gets the part of the screen that the other sections and their blank lines leave.
+  // The advice and the clauses share what the other sections and their blank lines leave.
   const others = [...openingSections, closing].filter(hasLines);
-  const room = screenLines - others.flat().length - others.length;
-  const advice = verbose
-    ? blockedLines(document, document.blocked, stream)
-    : blockedLines(document, document.blocked.slice(0, blockedMax), stream, room);
-  return [...openingSections, advice, closing].filter(hasLines).map(textOf).join('\n');
+  const room = verbose ? Infinity : screenLines - others.flat().length - others.length;
+  const blocked = verbose ? document.blocked : document.blocked.slice(0, blockedMax);
+  const timeLines = (linesMax: number): readonly string[] =>
+    bottleneckTimeLines(document, columns, linesMax);
+  const advice = blockedLines(document, blocked, stream, room - timeLines(0).length);
+  const fields = [...timeLines(room - advice.length), ...closing];
+  return [...openingSections, advice, fields].filter(hasLines).map(textOf).join('\n');
 }
 
 /** Names a plan by the first six hex digits of the hash of its rewritten program. */

@@ -17,12 +17,15 @@ interface Counter {
 export class Meter {
   /** The blocks that code from `withBlockCounts` has entered. */
   blocks = 0;
+  /** By clause: those of them that are in its own code. */
+  readonly clauseBlocks: number[];
   readonly #counters: readonly Counter[];
   /** The clauses whose counts changed in this tick. A message affects few of possibly thousands. */
   #changed: number[] = [];
 
   /** `isEventClause` marks the clauses that keep no derivations from one tick to the next. */
   constructor(isEventClause: readonly boolean[]) {
+    this.clauseBlocks = isEventClause.map(() => 0);
     this.#counters = isEventClause.map((isEvent) => ({
       times: new Map(),
       before: new Map(),
@@ -97,9 +100,22 @@ function countNewFacts({ times, before, isEvent }: Counter): number {
 /**
  * Makes generated code count each function call, iteration and branch that it enters. Only the
  * record classes come before the factory, which declares `METER`.
+ *
+ * A clause's own code begins with a comment that starts with its id. It ends before the next
+ * comment, empty line or line with less indentation.
  */
-export function withBlockCounts(text: string): string {
+export function withBlockCounts(text: string, clauseIds: readonly string[]): string {
   const factory = text.indexOf('\nreturn (function');
-  const opening = /^ *(?:function \w+\([^)]*\) \{|(?:if|for|while) \(.*\) \{$)/gm;
-  return text.slice(0, factory) + text.slice(factory).replace(opening, '$& METER.blocks += 1;');
+  const opening = /^ *(?:function \w+\([^)]*\) \{|(?:if|for|while) \(.*\) \{$)/;
+  let owner = { index: -1, depth: 0 };
+  const counted = (line: string): string => {
+    const depth = line.search(/\S/);
+    if (depth < owner.depth || line.startsWith('//', depth)) {
+      const id = /^ *\/\/ (\S+) {2}/.exec(line)?.[1];
+      owner = { index: id === undefined ? -1 : clauseIds.indexOf(id), depth: Math.max(depth, 0) };
+    }
+    const own = owner.index === -1 ? '' : ` METER.clauseBlocks[${owner.index}] += 1;`;
+    return line.replace(opening, `$& METER.blocks += 1;${own}`);
+  };
+  return text.slice(0, factory) + text.slice(factory).split('\n').map(counted).join('\n');
 }
