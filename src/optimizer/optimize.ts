@@ -34,6 +34,7 @@ import { assess } from './extract/requirements.ts';
 import { checkLaws } from './lattice/check.ts';
 import type { ServiceSpace } from './rewrite/services.ts';
 import { alternativesOf } from './search/alternatives.ts';
+import { bottleneckTimeOf } from './search/bottleneck.ts';
 import { assumedBy, bestCheckedPlan, type CheckedPlan } from './search/certified.ts';
 import { type Attempt, type Solved, withOrWithoutBuckets } from './search/fixed-or-movable.ts';
 import { type Found, PlanSearch } from './search/plan-search.ts';
@@ -148,6 +149,7 @@ async function complete(
   const plan: UncheckedPlan = {
     ...found,
     ...requirementsOf(best, search, request),
+    ...bottleneckTimeOf(best, found.plan.predicted.bottleneck),
     ...(!isAlternative && {
       alternatives: await runTimeSliced(alternativesOf(best), search.request.signal),
       ...(await adviceFor(withoutBuckets.best, withoutBuckets.search, planWith, solver)),
