@@ -16,6 +16,7 @@ import { deadCode } from './normalize/dead-code/rule.ts';
 import { edgeTrigger } from './normalize/edge-trigger/rule.ts';
 import { fuseClauses } from './normalize/fuse-clauses/rule.ts';
 import { joinRigidLast } from './normalize/join-rigid-last/rule.ts';
+import { nameEvents } from './normalize/name-events/rule.ts';
 import { slowPath } from './normalize/slow-path/rule.ts';
 import { partitionBuckets } from './partition/buckets/rule.ts';
 import { partitionCoHashing } from './partition/co-hashing/rule.ts';
@@ -39,6 +40,7 @@ export const rules: readonly Rule[] = [
   joinRigidLast,
   deadCode,
   fuseClauses,
+  nameEvents,
   edgeTrigger,
 
   // Refinements: first decoupling, then partitioning.

@@ -76,6 +76,13 @@ describe('the handed cases', () => {
       caseText('paxos-one-trim'),
       'decouple/asymmetric-partitioned',
     ],
+    [
+      'the helper `rival` inlined',
+      caseText('paxos-one-trim')
+        .replace(/^.*(relation|:-) rival.*\n/gm, '')
+        .replace('rival(i, n) :-', 'seen(i, n) :-'),
+      'normalize/name-events',
+    ],
     ['a level-triggered commit', caseText('paxos-plain-commit'), 'normalize/edge-trigger'],
   ])('Paxos with %s', soak, async (_, text, rule) => {
     const plan = await planOf(text, 20);

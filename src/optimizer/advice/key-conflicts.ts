@@ -60,7 +60,17 @@ export function keyConflicts(whole: Subject, scope: 'busy' | 'all'): readonly Ca
     found.length > 0 ? found : firstContradiction(subject, constraints),
     ({ kind }) => kinds.indexOf(kind),
   );
-  const byReason = groupBy(ranked, ({ cause }) => cause.reason);
+  // Whatever meets a counter or a total has no key either, which is no further obstacle.
+  const roots = ranked
+    .filter(({ kind }) => kind !== 'meeting')
+    .map(({ clause }) => clause.head.relation);
+  const isConsequence = ({ kind, clause }: Conflict): boolean =>
+    kind === 'meeting' &&
+    readsOf(component, clause).some(({ relation }) => roots.includes(relation));
+  const byReason = groupBy(
+    ranked.filter((each) => !isConsequence(each)),
+    ({ cause }) => cause.reason,
+  );
   return [...byReason.values()].map((same) => {
     const { kind, cause } = at(same, 0);
     return { ...cause, isOrdering: kind === 'numbering' || kind === 'sequence' };

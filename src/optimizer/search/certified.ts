@@ -112,7 +112,7 @@ async function excludeRefused(
       status === 'failed' ? await findRefutation(at(links, index), verifier) : null;
     const record = {
       rule: step.rule,
-      at: step.at,
+      at: application?.match.site.component.role ?? step.at,
       condition: CERTIFICATE_CONDITION,
       reason: `${step.summary}: ${problems.join('; ')}`,
       verdict: refutation === null ? 'unknown' : 'refuted',

@@ -142,8 +142,15 @@ export class RequestArgument implements Unshared {
     return (message) => isSuperseded(AFTER, [at(message, 0), at(message, 1 + reply.id)]);
   }
 
-  /** Returns the induction hypotheses and the assumptions about a tick of the original. */
+  /** Without the definitions, a first attempt at a claim would only exhaust the solver's budget. */
   given(original: Tick): readonly Statement[] {
+    const premises = original.premises(this.#role.clauses.flatMap(namesReadBy));
+    const known = premises.filter(({ standing }) => standing === 'known');
+    return [...this.#hypotheses(original), ...known];
+  }
+
+  /** Returns the induction hypotheses and the assumptions about a tick of the original. */
+  #hypotheses(original: Tick): readonly Statement[] {
     const { filter } = this.#requests;
     const homes = this.#homes(original);
     return filter === null ? homes : [...homes, ...this.#filtered(original, filter)];
@@ -352,19 +359,20 @@ export class RequestArgument implements Unshared {
           smt.atMost(at(request, 1), id),
         ]);
       });
-    const remembers = all(this.#requestSorts(tick, name), (request) =>
-      smt.implies(
-        record.hasArrived(request),
-        smt.and([
-          covers(table.original, request),
-          covers(table.partitions(homeOf(request)), request),
-        ]),
+    const coversAll = (where: string, rows: (request: Request) => FactSet): Statement => ({
+      text: `\`${name}\` covers every request ${where}`,
+      formula: all(this.#requestSorts(tick, name), (request) =>
+        smt.implies(record.hasArrived(request), covers(rows(request), request)),
       ),
-    );
-    return [...statements, { text: `\`${name}\` covers every request`, formula: remembers }];
+    });
+    return [
+      ...statements,
+      coversAll('in the original', () => table.original),
+      coversAll('at its home', (request) => table.partitions(homeOf(request))),
+    ];
   }
 
-  /** No view is unfolded here, because its hypothesis would then imply its own goal. */
+  /** No view is defined here, because its hypothesis would then imply its own goal. */
   #claimArrived(filter: DuplicateFilter): void {
     const tick = arbitraryTick(this.#step.before, this.#role, () => true);
     const parts = this.#arrived(filter).map((name) => {
@@ -373,7 +381,7 @@ export class RequestArgument implements Unshared {
       return { title: `the request of each \`${name}\` has arrived`, goal };
     });
     const title = 'only requests that have arrived get past the filter';
-    this.#step.proof.claimAll({ lemma: 'requests', title, given: this.given(tick) }, parts);
+    this.#step.proof.claimAll({ lemma: 'requests', title, given: this.#hypotheses(tick) }, parts);
   }
 
   #claimTable({ original, ticks, given = [] }: RelatedTicks, name: string): void {
@@ -382,12 +390,8 @@ export class RequestArgument implements Unshared {
       original: kept(original),
       partitions: (partition) => kept(at(ticks, 0)(partition)),
     };
-    // Without the definitions of the views, a first attempt would only exhaust the solver's budget.
-    const facts = original.premises(clausesOf(this.#role, 'next', name).flatMap(namesReadBy));
-    const known = [...given, ...facts.filter(({ standing }) => standing === 'known')];
-    const premises = () => facts.filter(({ standing }) => standing !== 'known');
     for (const { text: title, formula: goal } of this.#invariants(original, name, next, AFTER)) {
-      this.#step.proof.claim({ lemma: 'requests', title, goal, given: known, premises });
+      this.#step.proof.claim({ lemma: 'requests', title, goal, given });
     }
   }
 
