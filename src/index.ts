@@ -28,7 +28,7 @@ import type { Rule } from './optimizer/rewrite/rule.ts';
 import { searchLimits } from './optimizer/rewrite/saturate.ts';
 import type { OptimizeRequest } from './optimizer/search/request.ts';
 import { type Analysis, analyzeWithRules } from './tools/api/analyze.ts';
-import { createExplainer } from './tools/api/explain.ts';
+import { createExplainer, withCauses } from './tools/api/explain.ts';
 import { missingFunctions } from './tools/api/external-functions.ts';
 import { importsBeside } from './tools/api/import-files.ts';
 import { invariantProofs } from './tools/api/invariant-proofs.ts';
@@ -223,7 +223,9 @@ export function verify(
   const original = specificationOf(plan.value);
   const settings = { ...defaultVerifyOptions, ...options };
   const missing = missingFunctions(program, settings.functions);
-  return missing === null ? ok(verifyPrograms(original, program, settings)) : err([missing]);
+  if (missing !== null) return err([missing]);
+  const result = verifyPrograms(original, program, settings);
+  return ok(withCauses(result, plan.value.texts, settings.functions));
 }
 
 /**

@@ -4,6 +4,7 @@
  */
 
 import type { Fact } from '../exec/value.ts';
+import type { Row } from './pattern.ts';
 
 /** The kinds of step that say why something held. */
 type Reason =
@@ -118,6 +119,8 @@ export interface Explanation {
 /** A step whose premises are computed on demand, because a derivation can span the whole run. */
 export interface LazyStep extends Omit<Step, 'premises'> {
   readonly premises?: () => readonly LazyStep[];
+  /** For `absent`: the facts that the negation excludes. */
+  readonly pattern?: { readonly slot: number; readonly row: Row };
 }
 
 const branchSteps = 12;
@@ -141,9 +144,9 @@ export function listSteps(root: LazyStep, stepsMax: number): readonly Step[] {
       step = first !== undefined && isObstacle(first) === isObstacle(start) ? first : undefined;
     }
   }
-  return Array.from(numbers.keys(), (step) => ({
-    ...step,
-    premises: expanded.get(step) ?? [],
-    ...(step.premises !== undefined && !expanded.has(step) && { truncated: true }),
-  }));
+  return Array.from(numbers.keys(), (step) => {
+    const { pattern: _pattern, ...fields } = step;
+    const isCut = step.premises !== undefined && !expanded.has(step);
+    return { ...fields, premises: expanded.get(step) ?? [], ...(isCut && { truncated: true }) };
+  });
 }

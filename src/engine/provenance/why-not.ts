@@ -611,7 +611,7 @@ function interruption(node: ReplayedNode, tick: number, deadline: number): Findi
   return finding('failed', `${node.name} failed after this tick: ${fault}`);
 }
 
-function fateOf({ loss, to }: LoggedMessage): string {
+export function fateOf({ loss, to }: LoggedMessage): string {
   if (loss === null) return 'it was still in flight when the run ended';
   if (loss.reason === 'failed') return `${to} failed while processing it: ${loss.fault}`;
   return {

@@ -109,17 +109,16 @@ class NodeDerivations {
         matched.map((each) => this.held(each.slot, each.fact, tick)),
       );
       const negations = clause.body.filter((literal) => literal.kind === 'negated');
-      const absent = new Set<string>();
+      const absent = new Map<string, LazyStep>();
       for (const { bindings } of ofBody) {
         for (const literal of negations) {
           const row = node.unifier.rowOf(literal.atom.args, bindings);
-          absent.add(`!${node.print(node.slotOf(literal), row)}`);
+          const slot = node.slotOf(literal);
+          const text = `!${node.print(slot, row)}`;
+          absent.set(text, { kind: 'absent', fact: text, ...node.at(tick), pattern: { slot, row } });
         }
       }
-      const negative = [...absent].map(
-        (text): LazyStep => ({ kind: 'absent', fact: text, ...node.at(tick) }),
-      );
-      return [...byRelevance(positive, fact), ...negative];
+      return [...byRelevance(positive, fact), ...absent.values()];
     };
     let note = ofBody.length === 0 ? 'the default of an empty group' : '';
     if (ofBody.length === 1) {

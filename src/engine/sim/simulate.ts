@@ -147,6 +147,8 @@ export interface Defect {
 
 /** The outcome of one run. */
 export interface SimulationResult {
+  /** The program that ran, and the number of its clients. */
+  readonly subject: { readonly program: Program; readonly clients: number };
   readonly seed: number;
   readonly stop: SimulationStop;
   readonly history: History;
@@ -202,6 +204,8 @@ export interface SimulationResult {
    * The number of ticks, over all processes, up to the first failure, or null if there was none.
    */
   readonly shownAfter: number | null;
+  /** The simulated time of the first failure in microseconds, or null. */
+  readonly failedAt: number | null;
 }
 
 /** The evaluator keeps every tick of a batch, so it is not checked on longer chains. */
@@ -256,6 +260,7 @@ export function* simulateTimeSliced(
   const violations: { readonly violation: Violation; readonly at: number }[] = [];
   let trace: readonly TraceEvent[] | null = null;
   let shownAfter: number | null = null;
+  let failedAt: number | null = null;
   let recorded: RunRecord | null = null;
   const hasEventual = eventualProperties(program).length > 0;
   const lastEvents = (): readonly TraceEvent[] => simulator.trace.last().slice(-limits.traceMax);
@@ -263,6 +268,7 @@ export function* simulateTimeSliced(
   const markFailure = (): void => {
     trace ??= lastEvents();
     shownAfter ??= simulator.ticks;
+    failedAt ??= simulator.now;
     recorded ??= recorder?.finish() ?? null;
   };
   const recordViolations = (found: readonly Violation[]): void => {
@@ -343,6 +349,7 @@ export function* simulateTimeSliced(
   const fault = stop === 'fault' ? simulator.fault : skipped;
   if (fault !== null) markFailure();
   return {
+    subject: { program, clients },
     seed: options.seed,
     stop,
     history: simulator.clients.history,
@@ -375,6 +382,7 @@ export function* simulateTimeSliced(
     lastEvents: lastEvents(),
     run: recorded ?? recorder?.finish() ?? null,
     shownAfter,
+    failedAt,
   };
 }
 

@@ -4,9 +4,13 @@
  */
 
 import { printValue } from '../exec/value.ts';
-import { printBodyFact, type Violation } from '../sim/invariant-monitor.ts';
+import { type BodyFact, printBodyFact, type Violation } from '../sim/invariant-monitor.ts';
 import type { RunRecord } from '../sim/run-record.ts';
 import { printMessage } from '../sim/trace.ts';
+import type { Causes, Witness } from '../sim/witness.ts';
+import { logTrail } from './log-trail.ts';
+import { startingRuns } from './model/local-runs.ts';
+import type { LocalRun } from './model/local-steps.ts';
 import type { ClientCommand } from './model/command-set.ts';
 import type { GlobalState } from './model/global-state.ts';
 import type { HistoryEvent } from './model/history-event.ts';
@@ -35,6 +39,9 @@ export interface Counterexample {
   /** The steps as data, with the states of the processes. */
   readonly run: RunRecord;
   readonly replay: Replay;
+  /** Absent if no fact shows the failure, as in a stall. `withCauses` replaces it by `causes`. */
+  readonly witness?: Witness;
+  readonly causes?: Causes;
 }
 
 /**
@@ -73,11 +80,14 @@ export function eventuallyHint(name: string): string {
   return `the conclusion became true later in this run; if it need only hold in the end, write \`eventually ${name}: ..\``;
 }
 
-interface Circumstances {
+export interface Circumstances {
   readonly replay: Pick<Replay, 'faults' | 'seed'> & {
     readonly commands: readonly ClientCommand[];
   };
   readonly claim?: string | undefined;
+  readonly violation?: Violation | undefined;
+  /** The local runs that lead to the start of the trail. By default, the processes' boots. */
+  readonly warmUp?: readonly LocalRun[];
 }
 
 /** Describes `trail`, a run of `system` from `start`. The default claim depends on `kind`. */
@@ -86,15 +96,18 @@ export function counterexampleOf(
   system: System,
   start: GlobalState,
   trail: Trail,
-  { replay, claim = claims[kind] }: Circumstances,
+  { replay, violation, claim, warmUp = startingRuns(system) }: Circumstances,
 ): Counterexample {
+  const isHistory = kind === 'violated' && claim === undefined;
+  const facts = violation?.facts ?? (isHistory ? lastAnswer(system, trail) : null);
+  const { program, clients } = system.engine.deployment;
   const senders = new Map<number, string>();
   const diagramEvents = mapSteps(start, trail.transitions, (before, transition) =>
     diagramEventOf(system, before, transition, senders),
   );
   return {
     kind,
-    claim,
+    claim: violation ? invariantClaim(violation) : (claim ?? claims[kind]),
     culprit: 'plan',
     history: trail.events.map((event) => printEvent(system, event)),
     events: diagramEvents.map((each, at) => `${at + 1}. ${each.text}`),
@@ -105,7 +118,18 @@ export function counterexampleOf(
       commands: replay.commands.map(({ channel, fact }) => system.clients.printFact(channel, fact)),
       sent: replay.commands,
     },
+    ...(facts && {
+      witness: { program, clients, facts, violation, ...logTrail(system, warmUp, start, trail) },
+    }),
   };
+}
+
+/** A trail ends with the first step that the original cannot follow. */
+function lastAnswer(system: System, { events }: Trail): readonly BodyFact[] {
+  const last = events.findLast((event) => event.kind !== 'send');
+  if (last === undefined) return [];
+  const { channel, client, fact } = system.clients.output(last.output);
+  return [{ relation: channel, at: client, args: fact }];
 }
 
 function printEvent(system: System, event: HistoryEvent): string {

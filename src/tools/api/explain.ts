@@ -1,4 +1,4 @@
-/** The `sim --why` job: a simulated run, and explanations of its facts. */
+/** Explains the facts of a run: those that `sim --why` names, and those of a violation. */
 
 import { basename } from 'node:path';
 import { defined } from '../../base/assert.ts';
@@ -13,6 +13,13 @@ import { ReplayedRun } from '../../engine/provenance/replay.ts';
 import { Derivations } from '../../engine/provenance/why.ts';
 import { InputLog } from '../../engine/sim/input-log.ts';
 import { defaultClients } from '../../engine/sim/simulate.ts';
+import type { ExternalFunctions } from '../../engine/exec/functions.ts';
+import type { Value } from '../../engine/exec/value.ts';
+import { Slice } from '../../engine/provenance/slice.ts';
+import type { BodyFact, Violation } from '../../engine/sim/invariant-monitor.ts';
+import type { Causes, Witness } from '../../engine/sim/witness.ts';
+import { getOrCompute } from '../../engine/verify/model/caches.ts';
+import type { VerificationResult } from '../../engine/verify/verify.ts';
 import type { Clause } from '../../language/ir/clause.ts';
 import { printClause } from '../../language/ir/print/clause.ts';
 import { sourceClause } from '../../language/plan/source-clause.ts';
@@ -58,6 +65,54 @@ export function createExplainer(
         sourceOf: (id) => sourceOf(texts, id),
       }),
   };
+}
+
+/** Replaces the witness of a counterexample by its causes. */
+export function withCauses(
+  result: VerificationResult,
+  texts: Texts,
+  functions: ExternalFunctions,
+): VerificationResult {
+  if (result.counterexample?.witness === undefined) return result;
+  const { witness, ...shown } = result.counterexample;
+  const causes = causesOf(witness, texts, functions);
+  return { ...result, counterexample: { ...shown, ...(causes && { causes }) } };
+}
+
+/** Returns null if the user's clauses have no part in the failure. */
+export function causesOf(witness: Witness, texts: Texts, functions: ExternalFunctions): Causes | null {
+  const { program, clients, log, at: end, violation } = witness;
+  // The run may be one of the original, or of the program without replication.
+  const running = { ...texts.running, program };
+  const original = texts.base ?? texts.original;
+  const sources = new Map<string, ClauseSource>();
+  const source = (id: string) => getOrCompute(sources, id, () => sourceOf({ running, original }, id));
+  const run = new ReplayedRun(topologyOf(program, { clients, functions }), log, functions);
+  const slice = new Slice(new Derivations(run), witness, (id) => source(id).isAdded === true);
+  const awaited = violation && texts.running.contractOf && awaitedByLaw(violation);
+  if (awaited) slice.addMissing(awaited);
+  else for (const fact of witness.facts) slice.addFact(fact);
+  const steps = slice.causes();
+  if (steps.length === 0) return null;
+  const times = [...log.processes.values()].flatMap(({ ticks, crashes }) => [
+    ...ticks.filter(({ inputs }) => inputs.some(({ kind }) => kind !== 'message')),
+    ...crashes,
+  ]);
+  return {
+    steps,
+    clauses: Object.fromEntries(steps.flatMap(({ clauses }) => clauses).map((id) => [id, source(id)])),
+    events: [...times, ...log.messages].filter(({ at }) => at <= end).length,
+  };
+}
+
+/** A liveness law of std/contract.ir fails for lack of a delivery, which its facts do not name. */
+function awaitedByLaw({ invariant, binding }: Violation): BodyFact | undefined {
+  const { x = null, r = null, q = null, s = null, t = null, hole = null } = binding;
+  const deliver = (at: Value | null, ...args: BodyFact['args']) => ({ relation: 'deliver', at, args });
+  if (invariant === 'progress') return deliver(null, null, x);
+  if (invariant === 'noHoles') return deliver(r, hole, null);
+  if (invariant !== 'catchUp') return undefined;
+  return Number(s) < Number(t) ? deliver(r, s, null) : deliver(q, t, null);
 }
 
 /** Locates a clause of a plan in the original, unless a rewrite has changed or generated it. */

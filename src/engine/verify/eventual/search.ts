@@ -8,7 +8,7 @@
  */
 import { at } from '../../../base/assert.ts';
 import type { EventualOutcome } from '../../sim/eventual-monitor.ts';
-import { type Counterexample, counterexampleOf, invariantClaim } from '../counterexample.ts';
+import { type Counterexample, counterexampleOf } from '../counterexample.ts';
 import { ClosedLoopClients } from '../model/closed-loop-clients.ts';
 import { type GlobalState, GlobalStateTable } from '../model/global-state.ts';
 import type { Scope } from '../model/scope.ts';
@@ -87,8 +87,8 @@ function* search(
     if (found !== null) {
       const trail = trailOf(from, [...pathTo(node), ...found.steps], { marksCrashes: false });
       const replay = { commands: commandSet.commands, faults: assignment.name };
-      const claim = invariantClaim(found.violation);
-      return counterexampleOf('violated', plan, from, trail, { replay, claim });
+      const circumstances = { replay, violation: found.violation, warmUp: configuration.before };
+      return counterexampleOf('violated', plan, from, trail, circumstances);
     }
     for (const [edge, steps] of edgesOf(state).entries()) {
       const next = table.idOf(at(steps, steps.length - 1).next);

@@ -36,7 +36,9 @@ export interface Call extends Interval {
 export type HistoryCheck =
   | { readonly kind: 'linearizable'; readonly keys: number; readonly operations: number }
   /** `unchecked` means that the program has no model for this history. */
-  | { readonly kind: 'violated' | 'unknown' | 'unchecked'; readonly problem: string };
+  | { readonly kind: 'unknown' | 'unchecked'; readonly problem: string }
+  /** `answer` is the position in the history of the answer that cannot be ordered. */
+  | { readonly kind: 'violated'; readonly problem: string; readonly answer: number | null };
 
 /**
  * Checks calls, given in invocation order, to a role that started in its initial state. `executed`
@@ -82,7 +84,7 @@ export function checkCalls(
   const place = last.length === 0 ? 'in the initial state' : `after ${last.join(', then ')}`;
   const stuck = callText(model, outcome.stuck);
   const problem = `no order of ${subject} makes ${role.name} answer ${stuck}; the longest ends ${place}`;
-  return { kind: 'violated', problem };
+  return { kind: 'violated', problem, answer: outcome.stuck.returned };
 }
 
 function onlyReads({ reads }: RoleModel, { request, reply }: Call): boolean {

@@ -51,7 +51,7 @@ function checkRegisters(operations: readonly ClientOperation[]): HistoryCheck {
   }
   const { f, value, process } = verdict.stuck;
   const problem = `the ${f} of ${value} at key ${verdict.key} (client and command ${process}) cannot be ordered`;
-  return { kind: 'violated', problem };
+  return { kind: 'violated', problem, answer: verdict.stuck.returned };
 }
 
 function observedCalls(program: Program, history: History): readonly Call[] {

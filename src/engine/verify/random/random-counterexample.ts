@@ -2,6 +2,9 @@
  * Builds the counterexample for a finding of random testing, by replaying the run from its seed.
  */
 import { defined } from '../../../base/assert.ts';
+import { InputLog } from '../../sim/input-log.ts';
+import { witnessOf } from '../../sim/witness.ts';
+import { checkSimulatedHistory } from './observed-history.ts';
 import { printTraceEvent, type TraceEvent } from '../../sim/trace.ts';
 import { type Counterexample, eventuallyHint } from '../counterexample.ts';
 import { ClientInterface } from '../model/client-interface.ts';
@@ -20,7 +23,11 @@ export function randomCounterexample(programs: Programs, finding: RandomFinding)
   if (finding.shown !== null) return finding.shown;
   const { run, kind: taskKind } = finding.task;
   const program = taskKind === 'assumed' ? programs.original : programs.plan;
-  const result = simulateRun(program, run, programs.functions, { records: true });
+  const log = new InputLog();
+  const result = simulateRun(program, run, programs.functions, { log });
+  const isHistory = finding.what === 'linearizability';
+  const check = isHistory ? checkSimulatedHistory(programs.original, result, programs.functions) : null;
+  const witness = witnessOf(result, log, check?.kind === 'violated' ? check.answer : null);
   const clients = new ClientInterface(program);
   // If no single event caused the violation, the last events are shown.
   const trace = result.trace ?? result.lastEvents;
@@ -45,6 +52,7 @@ export function randomCounterexample(programs: Programs, finding: RandomFinding)
       flags: replayFlags(run),
       of: taskKind === 'assumed' ? 'original' : 'plan',
     },
+    ...(witness && { witness }),
   };
 }
 

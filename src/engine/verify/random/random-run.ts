@@ -12,6 +12,7 @@ import { describeBrokenDependency } from '../../sim/dependency-monitor.ts';
 import type { EventualOutcome } from '../../sim/eventual-monitor.ts';
 import { crashesTolerated } from '../../sim/fault-injector.ts';
 import { type FaultName, harshFaultRates } from '../../sim/faults.ts';
+import type { InputLog } from '../../sim/input-log.ts';
 import { withSmallConstants } from '../../sim/shrink.ts';
 import {
   defaultSimulationLimits,
@@ -183,7 +184,7 @@ export function simulateRun(
   program: Program,
   run: RandomRun,
   functions: ExternalFunctions,
-  { ticksMax = null, records = false }: { ticksMax?: number | null; records?: boolean } = {},
+  { ticksMax = null, log = null }: { ticksMax?: number | null; log?: InputLog | null } = {},
 ): SimulationResult {
   const exec = { ...defaultSimulationLimits.exec, settleTicksMax };
   const usual = { ...defaultSimulationLimits, exec, mustSettle: true, idleUsMax };
@@ -194,7 +195,8 @@ export function simulateRun(
     rates: harshFaultRates,
     limits,
     functions,
-    records,
+    records: log !== null,
+    log,
   };
   const sized = run.shrinks ? withSmallConstants(program, run.seed) : program;
   return simulate(withFewerKeys(sized, hotKeys), options);

@@ -8,7 +8,7 @@ import type { Program } from '../../../language/ir/program.ts';
 import { eventualProperties, safetyProperties } from '../../../language/ir/schema.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import { type InvariantOutcome, invariantOutcomes } from '../../sim/invariant-monitor.ts';
-import { type Counterexample, counterexampleOf, invariantClaim } from '../counterexample.ts';
+import { type Circumstances, type Counterexample, counterexampleOf } from '../counterexample.ts';
 import { type EventualReport, searchEventual } from '../eventual/search.ts';
 import { type CommandSet, commandSetsOf } from '../model/command-set.ts';
 import type { Scope } from '../model/scope.ts';
@@ -376,15 +376,14 @@ class SearchTally {
     const { stalledRounds, quietRounds } = this.#scope;
     const quietClaim = `The plan produces no output in ${stalledRounds} rounds in which every timer fires and every message arrives; after the same history the original always does within ${quietRounds}.`;
     const claim = stall.isQuiet ? quietClaim : undefined;
-    this.#stall = describe(this.#systems, configuration, 'stalls', stall.trail, claim);
+    this.#stall = describe(this.#systems, configuration, 'stalls', stall.trail, { claim });
   }
 
   #noteBroken(configuration: Configuration, broken: Exploration['broken']): void {
     if (broken === null || this.violation !== null) return;
     const { trail, violation } = broken;
     this.brokenInvariant = violation.invariant;
-    const claim = invariantClaim(violation);
-    this.violation = describe(this.#systems, configuration, 'violated', trail, claim);
+    this.violation = describe(this.#systems, configuration, 'violated', trail, { violation });
   }
 
   verdict(report: ExhaustiveReport): Pick<ModelCheckResult, 'verdict' | 'counterexample'> {
@@ -402,10 +401,10 @@ function describe(
   configuration: Configuration,
   kind: Counterexample['kind'],
   trail: Trail,
-  claim?: string,
+  about: Pick<Circumstances, 'claim' | 'violation'> = {},
 ): Counterexample {
   const { plan } = systems;
-  const { commandSet, assignment, from } = configuration;
+  const { commandSet, assignment, from, before } = configuration;
   const replay = { commands: commandSet.commands, faults: assignment.name };
-  return counterexampleOf(kind, plan, from, trail, { replay, claim });
+  return counterexampleOf(kind, plan, from, trail, { ...about, replay, warmUp: before });
 }

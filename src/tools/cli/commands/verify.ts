@@ -15,6 +15,7 @@ import { defaultVerifyOptions, type VerificationResult } from '../../../engine/v
 import type { Program } from '../../../language/ir/program.ts';
 import { type Checked, contractOf } from '../../../language/syntax/load.ts';
 import type { MoveSimulation } from '../../../service/simulate/moves.ts';
+import { withCauses } from '../../api/explain.ts';
 import { missingFunctions } from '../../api/external-functions.ts';
 import { loadLawful, specificationOf, type Texts } from '../../api/load.ts';
 import { type PoolOutcome, verifyInWorkers } from '../../api/verify-pool.ts';
@@ -143,7 +144,8 @@ export async function verifyCommand(
     if (flags.json) terminal.out.write(errorDocument([], message));
     return EXIT.environment;
   }
-  const result = outcome.kind === 'finished' ? outcome.result : outcome.resultSoFar(functions);
+  const found = outcome.kind === 'finished' ? outcome.result : outcome.resultSoFar(functions);
+  const result = withCauses(found, subject.texts, functions);
   printResult(context, { file, flags, subject, result, logs, moves });
   const failed = flags.out === undefined ? null : await writeDiagram(terminal, flags.out, result);
   const status = failedMoves(moves) ? EXIT.no : statusOf(result, flags.exhaustive);
@@ -232,6 +234,7 @@ interface Subject {
   readonly name: string;
   readonly original: Program;
   readonly plan: Program;
+  readonly texts: Texts;
   /** Present if the programs are the contract program of a log. */
   readonly contract?: Checked;
   /** The logs that the file declares. */
@@ -246,7 +249,8 @@ function nameOf({ name, groups }: Program): string {
 
 function logSubject(contract: Checked): Subject {
   const { program } = contract;
-  return { name: `the log ${program.name}`, original: program, plan: program, contract };
+  const texts = { running: contract, original: contract };
+  return { name: `the log ${program.name}`, original: program, plan: program, texts, contract };
 }
 
 function contractSubject(texts: Texts, log: string): Result<Subject, Failure> {
@@ -273,21 +277,22 @@ async function readSubject(
     if (contract !== undefined) return contractSubject(texts, contract);
     const logs = logsOf(texts.original);
     const original = specificationOf(read.value.plan);
-    return ok({ name, original, plan: program, logs, deployable: read.value.plan });
+    return ok({ name, original, plan: program, texts, logs, deployable: read.value.plan });
   }
   if (read.value.isShipped) noteShipped(terminal, file);
   noteGuarantee(terminal, read.value.guarantee);
   const loaded = await loadLawful(read.value.source, set.value, functions);
   if (loaded.kind === 'err') return err(loadFailure(loaded.error));
   const checked = loaded.value;
-  if (contract !== undefined)
-    return contractSubject({ running: checked, original: checked }, contract);
+  const texts = { running: checked, original: checked };
+  if (contract !== undefined) return contractSubject(texts, contract);
   if (checked.contractOf !== undefined) return ok(logSubject(checked));
   const logs = logsOf(checked);
   return ok({
     name: file,
     original: checked.specification,
     plan: withHosts(checked).program,
+    texts,
     logs,
   });
 }

@@ -1,6 +1,9 @@
-/** The text report of `sim --why` and `sim --why-not`. */
+/** The text reports of provenance: `sim --why`, `sim --why-not` and the causes of a violation. */
 
 import stringWidth from 'string-width';
+import { sum } from '../../../base/collections.ts';
+import { sortedBy } from '../../../base/order.ts';
+import type { Cause, Causes } from '../../../engine/sim/witness.ts';
 import { counted, grouped } from '../../../base/counted.ts';
 import { type Explanation, isObstacle } from '../../../engine/provenance/explanation.ts';
 import { type OutlineRow, outline } from '../../../engine/provenance/outline.ts';
@@ -45,6 +48,53 @@ export function provenanceReport(
       ...paragraph(legend).map(stream.style.faint),
     ];
     if (isVerbose || lines.length <= screenLines || rowsMax <= 3) return textOf(lines);
+  }
+}
+
+const verbs: Readonly<Record<Cause['kind'], string>> = {
+  input: 'gets',
+  derive: 'derives',
+  send: 'sends',
+  lost: 'misses',
+  crash: 'crashes, and loses',
+  missing: 'has no',
+};
+
+/** Formats the nearest causes that fit into `room` lines. `whole` says how to see the whole run. */
+export function causeLines(
+  { steps, clauses, events }: Causes,
+  whole: string,
+  room: number,
+  { columns, style }: Stream,
+): readonly string[] {
+  const nodeWidth = Math.max(...steps.map(({ node }) => node.length));
+  const linesOf = ({ kind, node, text, to, clauses: ids }: Cause): readonly string[] => {
+    const places = ids.map((id) => clauses[id]?.place ?? '');
+    const place = places.join(',').replace(/,[^,]*:/g, ',');
+    const receivers = to.length === 0 ? '' : ` to ${to.toSorted().join(', ')}`;
+    const event = text.replace(/(?=, as )|$/, receivers);
+    const width = Math.max(20, columns - nodeWidth - place.length - 8);
+    const [first = '', second] = wrap(`${verbs[kind]} ${truncate(event, 2 * width - 30)}`, width, 2);
+    const paint = ['lost', 'crash', 'missing'].includes(kind) ? style.changed : String;
+    const start = `    ${node.padEnd(nodeWidth)}  ${paint(truncate(first, width).padEnd(width))}`;
+    const rest = second === undefined ? [] : [' '.repeat(nodeWidth + 6) + paint(truncate(second, width))];
+    return [`${start}  ${style.faint(place)}`.trimEnd(), ...rest];
+  };
+  const nearest = [...sortedBy(steps, ({ distance }) => distance)];
+  for (;;) {
+    const shown = steps.filter((each) => nearest.includes(each));
+    const messages = shown.filter(({ kind }) => kind !== 'derive' && kind !== 'missing');
+    const others = Math.max(0, events - sum(messages.map(({ to }) => Math.max(1, to.length))));
+    const farther = steps.length - shown.length;
+    const among = farther === 0 ? '' : `, and so ${farther === 1 ? 'is' : 'are'} ${counted(farther, 'more distant cause')}`;
+    const omitted = `${grouped(others)} of ${counted(events, 'event')} are left out${among}. ${whole}`;
+    const lines = [
+      '  Causes, in order',
+      ...shown.flatMap(linesOf),
+      ...indented(wrap(omitted, columns - 4), 4).map(style.faint),
+    ];
+    if (lines.length <= room || nearest.length === 1) return lines;
+    nearest.pop();
   }
 }
 

@@ -30,6 +30,7 @@ import {
   violatedDependencyText,
 } from './common.ts';
 import { failedMoves, movesConclusion, movesTexts } from './moves-report.ts';
+import { causeLines } from './provenance-report.ts';
 
 export interface VerifyView {
   /** The plan or program as it was named on the command line, with its `--set` flags. */
@@ -67,6 +68,12 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
   const isWhole = verbose || (view.contract !== undefined && counterexample === null);
   const namesMax = (items: readonly unknown[]): number => (isWhole ? items.length : 6);
   add('At fault', ...culpritTexts(result, view));
+  if (counterexample?.causes !== undefined && !verbose) {
+    // The figures of the search would take the room of the causes.
+    if (counterexample.hint !== undefined) add('Hint', counterexample.hint);
+    const room = screenLines - summary.length - 1;
+    return textOf([...summary, '', ...counterexampleLines(counterexample, view, room, stream)]);
+  }
   if (verbose) add('Verdict', verdict);
   if (exhaustive !== null) {
     add('Bounds', boundsText(exhaustive));
@@ -287,11 +294,12 @@ const diagramColumnsMax = 200;
 
 /** Formats a counterexample in `room` lines. A list that does not fit loses its beginning. */
 function counterexampleLines(
-  { kind, claim, history, events, diagram, replay }: Counterexample,
+  { kind, claim, history, events, diagram, replay, causes }: Counterexample,
   { input, isProgram, verbose }: VerifyView,
   room: number,
-  { columns, isTerminal }: Stream,
+  stream: Stream,
 ): readonly string[] {
+  const { columns, isTerminal } = stream;
   const { commands, faults, seed, flags, of } = replay;
   // The model checker's configuration `none` still allows a lost message.
   const isModelChecked = seed === undefined;
@@ -307,6 +315,13 @@ function counterexampleLines(
     ...brief(field('Found with', [setup], columns), 2),
     ...(flags === undefined ? [] : replayLines(`optimize sim ${simulated}`, flags, columns)),
   ];
+  const indent = (line: string): string => `    ${verbose ? line : truncate(line, columns - 4)}`;
+  if (causes !== undefined) {
+    const whole = flags === undefined ? '--verbose' : 'Replay with --events';
+    const causeRoom = room - closing.length - 1;
+    opening.push(...causeLines(causes, `${whole} shows the whole run.`, causeRoom, stream), '');
+    if (!verbose) return [...opening, ...closing];
+  }
   // Lines that are reserved for the titles of the two lists and the space around them.
   const headings = 5;
   const listRoom = Math.max(4, room - opening.length - closing.length - headings);
@@ -319,7 +334,6 @@ function counterexampleLines(
     stringWidth(line) <= columns - 4 ? [line] : wrap(line, columns - 4, 3);
   const eventLines = verbose ? events : events.flatMap(wrapped);
   const run = diagram.length > 0 && fits ? diagram : lastLines(eventLines, eventRoom);
-  const indent = (line: string): string => `    ${verbose ? line : truncate(line, columns - 4)}`;
   return [
     ...opening,
     '  Client history',
