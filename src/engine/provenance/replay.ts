@@ -15,8 +15,8 @@ import { restart } from '../exec/node.ts';
 import { type NodeCode, simulatedLimits } from '../exec/node-code.ts';
 import type { Topology, TopologyNode } from '../exec/topology.ts';
 import { type Fact, keyOfFact } from '../exec/value.ts';
+import type { FailedRun } from '../sim/failed-run.ts';
 import type { LoggedMessage, ProcessLog } from '../sim/input-log.ts';
-import type { Witness } from '../sim/witness.ts';
 import { matches, printPattern, printRow, type Row, Unifier } from './pattern.ts';
 import { type Entry, type Interval, type Ticks, Timeline } from './timeline.ts';
 
@@ -31,7 +31,7 @@ export class ReplayedRun {
   readonly #batches: ReadonlyMap<string, readonly LoggedMessage[]>;
   readonly #replay: (node: TopologyNode) => ReplayedNode;
 
-  constructor(topology: Topology, log: Witness['log'], functions: ExternalFunctions) {
+  constructor(topology: Topology, log: FailedRun['log'], functions: ExternalFunctions) {
     const { program, members } = topology;
     this.topology = topology;
     this.#messages = groupBy(log.messages, ({ channel }) => channel);

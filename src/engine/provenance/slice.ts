@@ -5,27 +5,26 @@
 
 import { at, defined } from '../../base/assert.ts';
 import { by, inOrder, sortedBy } from '../../base/order.ts';
-import { equalValues, type Fact } from '../exec/value.ts';
+import type { Cause, FailedRun } from '../sim/failed-run.ts';
 import type { LoggedMessage } from '../sim/input-log.ts';
-import { type BodyFact, printBodyFact } from '../sim/invariant-monitor.ts';
-import type { Cause, Witness } from '../sim/witness.ts';
+import { type BodyFact, printBodyFact, type Violation } from '../sim/invariant-monitor.ts';
 import { wantedInputs } from './contributions.ts';
-import { isObstacle, type LazyStep } from './explanation.ts';
+import { isObstacle, type LazyStep, unreadKinds } from './explanation.ts';
 import type { Row } from './pattern.ts';
 import type { ReplayedNode } from './replay.ts';
-import { only } from './timeline.ts';
+import { only, overlapping } from './timeline.ts';
 import type { Derivations } from './why.ts';
 import { fateOf, whyNot } from './why-not.ts';
 
 /** The search ends at this distance. No screen has room for what lies beyond. */
 const distanceMax = 12;
 /** What a detour into the handling of other commands adds to the distance. A message adds 1. */
-const detour = 5;
+const detour = 4;
 /** The most lost facts that are named for a crash. */
 const lostFactsMax = 2;
 
 /** The order of the causes in one tick. */
-const kinds = ['crash', 'input', 'lost', 'derive', 'send', 'missing'];
+const kinds = ['crash', 'timer', 'input', 'derive', 'send', 'lost', 'missing'];
 
 interface Visit {
   readonly step: LazyStep;
@@ -35,168 +34,159 @@ interface Visit {
 }
 
 interface Draft extends Cause {
-  readonly tick: number;
+  atMs: number;
+  tick: number;
+  distance: number;
   readonly clauses: string[];
   readonly to: string[];
-  distance: number;
 }
 
 export class Slice {
   readonly #why: Derivations;
-  readonly #witness: Witness;
+  readonly #failedRun: FailedRun;
   readonly #isAdded: (clause: string) => boolean;
   readonly #causes = new Map<string, Draft>();
-  /** Each fact in a derivation, as `node fact`, and each process's last tick in one. */
-  readonly #used = new Set<string>();
+  /** The printed values of each failing fact. */
+  #values: readonly (readonly string[])[] = [];
+  /** The last tick of each process that is part of a derivation. */
   readonly #lastTicks = new Map<ReplayedNode, number>();
 
-  constructor(why: Derivations, witness: Witness, isAdded: (clause: string) => boolean) {
+  constructor(why: Derivations, failedRun: FailedRun, isAdded: (clause: string) => boolean) {
     this.#why = why;
-    this.#witness = witness;
+    this.#failedRun = failedRun;
     this.#isAdded = isAdded;
   }
 
-  /** Returns the causes so far, in causal order. */
-  causes(): readonly Cause[] {
-    for (const [node, tick] of this.#lastTicks) this.#addFaults(node, tick);
+  /** Returns, in causal order, why the `facts` held and why the `awaited` ones never did. */
+  causesOf({ facts, awaited = [] }: Pick<Violation, 'facts' | 'awaited'>): readonly Cause[] {
+    const roots = facts.flatMap((fact) => this.#derive(fact) ?? []);
+    this.#values = roots.map(({ fact }) => valuesIn(fact));
+    for (const root of roots) this.#addDerivation(root);
+    for (const [node, tick] of this.#lastTicks) {
+      this.#addOvertaken(node, tick);
+      this.#addCrashes(node, tick);
+    }
+    for (const fact of awaited) if (this.#derive(fact) === undefined) this.#addMissing(fact);
     const order = inOrder<Draft>(
-      by((each) => each.at),
-      by((each) => each.node),
+      by((each) => each.atMs),
       by((each) => each.tick),
       by((each) => kinds.indexOf(each.kind)),
-      by((each) => -each.distance),
     );
-    return [...this.#causes.values()].sort(order).map(({ tick: _tick, ...cause }) => cause);
+    // Within a tick, a cause was found after its effect.
+    const drafts = [...this.#causes.values()].reverse().sort(order);
+    return drafts.map(({ atMs: _atMs, tick: _tick, ...cause }) => cause);
   }
 
-  /** Adds the derivation of a fact, nearest steps first (Dijkstra's algorithm with buckets). */
-  addFact(fact: BodyFact): void {
-    const root = this.#derive(fact);
-    if (root === undefined) return;
+  /** Returns the processes that may hold a fact, or read it as a message. */
+  #holders({ relation, at: member }: BodyFact): readonly ReplayedNode[] {
+    const { run } = this.#why;
+    const nodes = run.topology.nodes.filter((each) => member === null || member === each.member);
+    return nodes.map(({ name }) => run.node(name)).filter((node) => slotOf(node, relation) >= 0);
+  }
+
+  /** An invariant over the whole run is broken by the first occurrence, any other by the last. */
+  #derive(fact: BodyFact): LazyStep | undefined {
+    const { program, violation, at: end } = this.#failedRun;
+    const message = this.#why.run
+      .messages(fact.relation, fact.args)
+      .find(({ origin }) => fact.at === null || origin === null || origin.destination === fact.at);
+    if (message !== undefined) return this.#why.sent(message);
+    const scope = program.invariants.find(({ name }) => name === violation?.invariant)?.scope;
+    const isLast = scope === 'now' || scope === 'eventually';
+    const steps = this.#holders(fact).flatMap((node) => {
+      const slot = slotOf(node, fact.relation);
+      const last = node.log.ticks.findLastIndex((tick) => tick.at <= end);
+      return node.find(slot, fact.args, [{ from: 0, to: last }]).map(({ fact: held, ticks }) => {
+        const latest = Math.min(last, ticks.findLast(({ from }) => from <= last)?.to ?? 0);
+        return this.#why.held(node, slot, held, isLast ? latest : at(ticks, 0).from);
+      });
+    });
+    return sortedBy(steps, ({ atMs = 0 }) => (isLast ? -atMs : atMs))[0];
+  }
+
+  /** Visits the nearest steps first (Dijkstra's algorithm with a bucket queue). */
+  #addDerivation(root: LazyStep): void {
     const buckets = Array.from({ length: distanceMax + 1 }, (): Visit[] => []);
-    buckets[0]?.push({ step: root });
+    at(buckets, 0).push({ step: root });
     const seen = new Set<LazyStep>();
+    const firstReceipts = new Map<string, string>();
+    const costOf = (step: LazyStep, premise: LazyStep, premises: readonly LazyStep[]): number => {
+      const head = valuesIn(step.fact);
+      // A counter depends on all earlier commands.
+      const isUpdate = step.kind === 'next' && premises.some((e) => e.relation === step.relation);
+      if (isUpdate) return premise.relation === step.relation ? 0 : detour;
+      // A premise that gives the head no data, while another does, only permits the step.
+      const feeds = ({ fact }: LazyStep) => valuesIn(fact).some((e) => head.includes(e));
+      const isGuard = valuesIn(premise.fact).length > 0 && !feeds(premise) && premises.some(feeds);
+      if (step.kind !== 'received') return isGuard ? 2 : 0;
+      // Further messages of a sender on a channel tend to concern other commands.
+      const link = `${premise.node} ${step.relation}`;
+      if (!firstReceipts.has(link)) firstReceipts.set(link, step.fact);
+      return firstReceipts.get(link) === step.fact || this.#share(step.fact) === 1 ? 1 : detour;
+    };
     for (const [distance, bucket] of buckets.entries()) {
       for (const visit of bucket) {
         const { step } = visit;
         if (seen.has(step)) continue;
         seen.add(step);
-        const premises = step.premises?.() ?? [];
+        const premises = sortedBy(step.premises?.() ?? [], ({ fact }) => -this.#share(fact));
         const effect = this.#visit(visit, premises, distance) ?? visit.effect;
-        // What a template hands to the user's clauses is an input of theirs.
+        // What lies behind an input of the user's clauses is the work of templates.
         if (effect?.kind === 'input') continue;
         const reader = step.clause ?? visit.reader;
-        for (const [premise, cost] of this.#costs(step, premises))
-          buckets[distance + cost]?.push({ step: premise, reader, effect });
+        for (const premise of premises) {
+          const next = distance + costOf(step, premise, premises);
+          buckets[next]?.push({ step: premise, reader, effect });
+        }
       }
     }
   }
 
-  /** Adds the obstacles on the likeliest path to a fact that never held. */
-  addMissing(fact: BodyFact): void {
-    if (this.#derive(fact) !== undefined) return;
-    const nodes = this.#holders(fact).map(({ name }) => name);
-    const isChannel = this.#why.run.topology.channels.has(fact.relation);
-    const targets = [{ name: fact.relation, row: fact.args, nodes, isChannel, isEverywhere: false }];
-    const path = [whyNot(this.#why, { text: printBodyFact(fact), targets }, this.#isAdded)];
-    for (const step of path) path.push(...(step.premises?.() ?? []).slice(0, 1).filter(isObstacle));
-    for (const [index, { kind, fact, note, node = '', clause }] of path.entries()) {
-      const isLast = index === path.length - 1;
-      if (!isLast && (clause === undefined || this.#isAdded(clause))) continue;
-      const text = note === undefined || kind === 'missing' ? fact : `${fact}: ${note}`;
-      // An obstacle has no one time. Each comes before the one that it explains.
-      const place = { node, atMs: this.#witness.at / 1000, ...(clause && { clause }) };
-      this.#add('missing', text, { ...place, atMs: place.atMs + (path.length - index) }, 0);
-    }
+  /** Returns the greatest share of a failing fact's values that another fact has, from 0 to 1. */
+  #share(fact: string): number {
+    const own = valuesIn(fact);
+    const shared = (values: readonly string[]) => values.filter((each) => own.includes(each));
+    return Math.max(0, ...this.#values.map((each) => shared(each).length / (each.length || 1)));
   }
 
-  /** Returns the processes that may hold a fact, or receive it. */
-  #holders({ relation, at: member }: BodyFact): readonly ReplayedNode[] {
-    const { run } = this.#why;
-    const candidates = run.topology.nodes.filter((each) => (member ?? each.member) === each.member);
-    return candidates.map(({ name }) => run.node(name)).filter((node) => slotOf(node, relation) >= 0);
-  }
-
-  /** An invariant over the whole run is broken by the first occurrence, any other by the last. */
-  #derive(fact: BodyFact): LazyStep | undefined {
-    const { run } = this.#why;
-    const { program, violation, at: end } = this.#witness;
-    const scope = program.invariants.find(({ name }) => name === violation?.invariant)?.scope;
-    const isLast = scope === 'now' || scope === 'eventually';
-    const messages = run
-      .messages(fact.relation, fact.args)
-      .filter(({ origin }) => fact.at === null || (origin?.destination ?? fact.at) === fact.at);
-    const steps = messages.slice(0, 1).map(this.#why.sent);
-    for (const node of messages.length > 0 ? [] : this.#holders(fact)) {
-      const slot = slotOf(node, fact.relation);
-      const last = node.log.ticks.findLastIndex((tick) => tick.at <= end);
-      for (const { fact: held, ticks } of node.find(slot, fact.args, [{ from: 0, to: last }])) {
-        const latest = Math.min(last, ticks.findLast(({ from }) => from <= last)?.to ?? 0);
-        steps.push(this.#why.held(node, slot, held, isLast ? latest : at(ticks, 0).from));
-      }
-    }
-    return sortedBy(steps, ({ atMs = 0 }) => (isLast ? -atMs : atMs))[0];
-  }
-
-  /** Returns the premises of a step, each with its distance from that step. */
-  #costs(step: LazyStep, premises: readonly LazyStep[]): readonly [LazyStep, number][] {
-    const isUpdate = step.kind === 'next' && premises.some((e) => e.relation === step.relation);
-    const counts = new Map<string | undefined, number>();
-    return sortedBy(premises, ({ values = [] }) => -this.#shared(values)).map((premise) => {
-      const count = (counts.get(premise.relation) ?? 0) + 1;
-      counts.set(premise.relation, count);
-      // A counter depends on all earlier commands, and so may a large aggregate.
-      const isAside = isUpdate ? premise.relation !== step.relation : count > 3;
-      return [premise, Number(step.kind === 'received') + (isAside ? detour : 0)];
-    });
-  }
-
-  /** Returns the greatest share of a failing fact's values that occur in `values`, from 0 to 1. */
-  #shared(values: Fact): number {
-    const parts = [...values];
-    for (const part of parts) if (Array.isArray(part)) parts.push(...part);
-    const shares = this.#witness.facts.map(({ args }) => {
-      const known = args.filter((arg) => arg !== null);
-      const found = known.filter((arg) => parts.some((part) => equalValues(part, arg)));
-      return found.length / Math.max(1, known.length);
-    });
-    return Math.max(0, ...shares);
-  }
-
-  /** Returns the cause that a step is, if a reader should see it. */
+  /** Adds a step if a reader should see it. Returns it if its premises are to be added to it. */
   #visit(visit: Visit, premises: readonly LazyStep[], distance: number): Draft | undefined {
     const { step, reader, effect } = visit;
-    const { kind, fact, clause, note } = step;
+    const { kind, fact, clause } = step;
     const isOwn = (id: string | undefined): boolean => id !== undefined && !this.#isAdded(id);
-    const add = (as: Cause['kind'], text: string) => this.#add(as, text, step, distance);
-    if (kind === 'request') return add('input', fact.replace(/@[^(]*/, ''));
+    if (kind === 'request' && isOwn(reader)) return this.#addMessage(step, '', distance);
     if (step.node === undefined || step.tick === undefined) return undefined;
+    if (!isOwn(clause) && !isOwn(reader)) return undefined;
     const node = this.#why.run.node(step.node);
-    if (isOwn(clause ?? reader)) {
-      this.#used.add(`${node.name} ${fact}`);
-      this.#lastTicks.set(node, Math.max(step.tick, this.#lastTicks.get(node) ?? 0));
-    }
-    if (kind === 'absent' && isOwn(reader)) this.#addLoss(node, step, distance);
-    if ((kind === 'timer' || kind === 'expired') && isOwn(reader)) {
-      this.#add('input', `timer ${fact}`, { ...step, ...(reader && { clause: reader }) }, distance);
-      return undefined;
-    }
+    this.#lastTicks.set(node, Math.max(step.tick, this.#lastTicks.get(node) ?? 0));
+    if (kind === 'absent') this.#addLoss(node, step, distance);
+    if (kind === 'timer' || kind === 'expired')
+      this.#add('timer', fact, { ...step, clause: reader ?? '' }, distance + 1);
     if (clause === undefined) return undefined;
-    if (!isOwn(clause)) return isOwn(reader) ? add('input', fact) : undefined;
-    const counts = premises.filter((each) => note !== undefined && isCount(node, each));
-    const absent = premises.filter((each) => each.kind === 'absent');
-    const tests = [...counts.map((each) => each.fact), ...(note ? [note] : [])];
-    if (kind !== 'send' && counts.length === 0 && isOwn(reader)) {
-      // The clause that reads a message decides how the process reacts to it.
-      const isReaction = effect?.at === step.atMs && premises.some((e) => e.kind === 'received');
-      if (isReaction && !effect?.clauses.includes(clause)) effect?.clauses.push(clause);
-      return undefined;
-    }
-    const reasons = [...tests, ...absent.map((each) => each.fact)];
+    if (!isOwn(clause)) return this.#add('input', fact, step, distance + 1);
+    const tests = (step.note ?? '').split(/, (?![^(]*\))/).filter((e) => !/^$|\bme\b/.test(e));
+    const counts = premises.filter((each) => tests.length > 0 && isCount(node, each));
+    const negations = premises.filter((each) => tests.length === 0 && each.kind === 'absent');
+    const reasons = [...[...counts, ...negations].map((each) => each.fact), ...tests];
     const because = reasons.length === 0 ? '' : `, as ${reasons.join(', ')}`;
-    if (kind !== 'send') return add('derive', fact + because);
-    const [, name, to = '', row] = defined(/^([^@]*)@([^(]*)(.*)$/s.exec(fact) ?? undefined, 'sent');
-    const cause = add('send', `${name}${row}${because}`);
+    if (kind === 'send') return this.#addMessage(step, because, distance);
+    if (counts.length > 0 || !isOwn(reader)) {
+      // A quorum is evaluated again in every tick, but only its first tick is news.
+      const held = node.timelines[slotOf(node, step.relation ?? '')]?.ticksOf(step.values ?? []);
+      const [since] = overlapping(held ?? [], { from: step.tick, to: step.tick + 1 });
+      const key = `${node.name} ${since?.from} ${fact}`;
+      return this.#add('derive', fact + because, step, distance - 1, key);
+    }
+    // The clause that reads a message decides how the process reacts to it.
+    const isReaction = effect?.atMs === step.atMs && premises.some((e) => e.kind === 'received');
+    if (isReaction && !effect?.clauses.includes(clause)) effect?.clauses.push(clause);
+    return undefined;
+  }
+
+  /** The messages of a broadcast are one cause. */
+  #addMessage(step: LazyStep, because: string, distance: number): Draft {
+    const [fact, to] = splitAddress(step.fact);
+    const cause = this.#add('send', fact + because, step, distance);
     if (!cause.to.includes(to)) cause.to.push(to);
     return cause;
   }
@@ -204,72 +194,114 @@ export class Slice {
   /** Adds the last lost message from which a process might have derived a negated fact. */
   #addLoss(node: ReplayedNode, step: LazyStep, distance: number): void {
     const wanted = { ...defined(step.pattern, 'a negation has a pattern'), helps: () => true };
-    const now = at(node.log.ticks, step.tick ?? 0).at;
-    const lost = wantedInputs(node, wanted).flatMap(({ slot, row, helps }) =>
-      this.#unread(node, node.nameOf(slot), row, now).filter(({ fact }) => helps(fact)),
+    const latest = wantedInputs(node, wanted).flatMap(({ slot, row, helps }) =>
+      this.#sentTo(node, node.nameOf(slot), row, step.tick ?? 0).filter(({ fact }) => helps(fact)),
     );
-    const last = sortedBy(lost, (each) => each.at).at(-1);
-    if (last !== undefined) this.#addUnread(last, `, so ${step.fact}`, distance + 1);
+    // If a later message was read and the negation still held, an earlier one would not have helped.
+    const last = sortedBy(latest, (each) => each.at).at(-1);
+    if (last?.reads.length === 0) this.#addUnread(last, `, and ${step.fact} holds`, distance + 2);
   }
 
-  /** Returns the messages that were sent to a process before `now`, and of which it has no copy. */
-  #unread(node: ReplayedNode, channel: string, row: Row, now: number) {
-    const sent = this.#why.run.messages(channel, row).filter(({ to }) => to === node.name);
-    const read = sent.filter(({ reads }) => reads.some((each) => each.at <= now));
-    return sent.filter(
-      ({ at, origin, fact, reads }) =>
-        at < now &&
-        reads.length === 0 &&
-        origin !== null &&
-        !this.#isAdded(origin.clause) &&
-        !read.some((each) => equalValues(each.fact, fact)),
-    );
+  /** Returns the matching messages that the user's clauses sent to a process before its tick. */
+  #sentTo(node: ReplayedNode, channel: string, row: Row, tick: number): readonly LoggedMessage[] {
+    const now = at(node.log.ticks, tick).at;
+    return this.#why.run
+      .messages(channel, row)
+      .filter((each) => each.to === node.name && each.at < now)
+      .filter(({ origin }) => origin !== null && !this.#isAdded(origin.clause));
   }
 
   #addUnread(message: LoggedMessage, effect: string, distance: number): void {
     const { channel, fact, from, to, loss, origin } = message;
-    const fate = loss === null ? 'it has not arrived' : fateOf(message);
-    const text = `${this.#why.run.printMessage(channel, fact, null)} from ${from}: ${fate}${effect}`;
-    const place = { node: to, atMs: message.at / 1000 + 0.0005, clause: origin?.clause ?? '' };
-    this.#add('lost', text, place, distance);
+    const fate = loss === null ? 'it is delayed' : fateOf(message);
+    const text = `${this.#why.run.printMessage(channel, fact, null)} from ${from}: ${fate}`;
+    const place = { node: to, atMs: message.at / 1000, ...origin };
+    this.#add('lost', text + effect, place, distance, `${to} ${text}`);
   }
 
-  /** Adds what a process has lost up to a tick: messages about a failing fact, and its state. */
-  #addFaults(node: ReplayedNode, last: number): void {
+  /** Adds the messages with all values of a failing fact without which a process went ahead. */
+  #addOvertaken(node: ReplayedNode, last: number): void {
+    const causes = [...this.#causes.values()];
+    const actions = causes.filter((each) => each.node === node.name && each.kind !== 'lost');
     for (const channel of node.layout.channels.keys()) {
-      const lost = this.#unread(node, channel, [], at(node.log.ticks, last).at);
-      for (const message of lost.filter(({ fact }) => this.#shared(fact) === 1))
-        this.#addUnread(message, '', 3);
-    }
-    for (const { at: time, before } of node.log.crashes.filter((each) => each.before <= last)) {
-      const lost = [...node.role.relations.keys()].flatMap((slot) => {
-        const keepers = node.clausesOf(slot, 'next').filter(({ id }) => !this.#isAdded(id));
-        return (keepers.length === 0 ? [] : node.find(slot, [], only(before - 1)))
-          .filter(({ fact }) => node.find(slot, fact, only(before)).length === 0)
-          .map(({ fact }) => {
-            const text = node.print(slot, fact);
-            const weight = Number(this.#used.has(`${node.name} ${text}`)) + this.#shared(fact);
-            return { text, weight };
-          });
-      });
-      const named = sortedBy(lost, ({ weight }) => -weight).slice(0, lostFactsMax);
-      const more = lost.length > named.length ? ` and ${lost.length - named.length} more` : '';
-      const text = named.map((each) => each.text).join(', ') + more;
-      const distance = named.some(({ weight }) => weight >= 1) ? 0 : detour;
-      this.#add('crash', text, { node: node.name, atMs: time / 1000, tick: before }, distance);
+      for (const message of this.#sentTo(node, channel, [], last)) {
+        const fact = this.#why.run.printMessage(channel, message.fact, null);
+        // The receivers of a cause already show who lacks that message.
+        if (this.#share(fact) < 1 || causes.some(({ text }) => text.startsWith(fact))) continue;
+        const readMs = (message.reads[0]?.at ?? Infinity) / 1000;
+        if (actions.some(({ atMs }) => message.at / 1000 < atMs && atMs < readMs))
+          this.#addUnread(message, '', 2);
+      }
     }
   }
 
-  #add(kind: Cause['kind'], text: string, place: Partial<LazyStep>, distance: number): Draft {
-    const { node = '', tick = 0, atMs = 0, clause } = place;
-    const key = `${node} ${atMs} ${text}`;
+  /** Adds the crashes of a process up to a tick, with the facts that they have erased. */
+  #addCrashes(node: ReplayedNode, last: number): void {
+    for (const { at: atUs, before } of node.log.crashes.filter((each) => each.before <= last)) {
+      const lost = [...node.role.relations.keys()]
+        .filter((slot) => node.clausesOf(slot, 'next').some(({ id }) => !this.#isAdded(id)))
+        .flatMap((slot) =>
+          node
+            .find(slot, [], only(before - 1))
+            .filter(({ fact }) => node.find(slot, fact, only(before)).length === 0)
+            .map(({ fact }) => node.print(slot, fact)),
+        );
+      const named = sortedBy(lost, (fact) => -this.#share(fact)).slice(0, lostFactsMax);
+      const more = lost.length > named.length ? ` and ${lost.length - named.length} more` : '';
+      const distance = named.some((fact) => this.#share(fact) === 1) ? 1 : detour;
+      const place = { node: node.name, atMs: atUs / 1000, tick: before };
+      if (lost.length > 0) this.#add('crash', named.join(', ') + more, place, distance);
+    }
+  }
+
+  /** Adds the obstacles on the likeliest path to a fact that never held. */
+  #addMissing(fact: BodyFact): void {
+    const nodes = this.#holders(fact).map(({ name }) => name);
+    if (nodes.length === 0) return;
+    const isChannel = this.#why.run.topology.channels.has(fact.relation);
+    const targets = [
+      { name: fact.relation, row: fact.args, nodes, isChannel, isEverywhere: false },
+    ];
+    const path = [whyNot(this.#why, { text: printBodyFact(fact), targets }, this.#isAdded)];
+    for (const step of path) path.push(...(step.premises?.() ?? []).slice(0, 1).filter(isObstacle));
+    for (const step of path) {
+      if (step !== path.at(-1) && (step.clause === undefined || this.#isAdded(step.clause)))
+        continue;
+      const [fact, to] = splitAddress(step.fact);
+      const text = step.note === undefined ? fact : `${fact}: ${step.note}`;
+      // Obstacles have no common clock, so they come last, each before the one that it explains.
+      const place = { ...step, ...(to !== '' && { node: to }), atMs: Number.MAX_VALUE, tick: 0 };
+      this.#add(unreadKinds.includes(step.kind) ? 'lost' : 'missing', text, place, 0);
+    }
+  }
+
+  /** Causes with one key are merged into the earliest of them. */
+  #add(
+    kind: Cause['kind'],
+    text: string,
+    { node = '', tick = 0, atMs = 0, clause }: Partial<LazyStep>,
+    distance: number,
+    key = `${node} ${atMs} ${text}`,
+  ): Draft {
     const clauses = clause === undefined || this.#isAdded(clause) ? [] : [clause];
-    const fresh = { kind, node, at: atMs, tick, text, to: [], clauses, distance };
+    const fresh: Draft = { kind, node, text, to: [], clauses, distance, atMs, tick };
     const cause = this.#causes.get(key) ?? fresh;
+    if (atMs < cause.atMs) Object.assign(cause, { text, atMs, tick });
     cause.distance = Math.min(cause.distance, distance);
     this.#causes.set(key, cause);
     return cause;
   }
+}
+
+/** Returns the values in a printed fact. Unlike in its columns, `acceptor:0` differs from 0. */
+function valuesIn(fact: string): readonly string[] {
+  return fact.slice(fact.indexOf('(')).match(/"[^"]*"|[\w:.-]+/g) ?? [];
+}
+
+/** Splits `vote@leader(1)` into `vote(1)` and `leader`. */
+function splitAddress(message: string): readonly [fact: string, to: string] {
+  const [address = '', to = ''] = /(?<=^\w+)@([^(]*)/.exec(message) ?? [];
+  return [message.replace(address, ''), to];
 }
 
 /** Returns the slot of a relation by the name that the user wrote, or -1. */

@@ -115,7 +115,12 @@ class NodeDerivations {
           const row = node.unifier.rowOf(literal.atom.args, bindings);
           const slot = node.slotOf(literal);
           const text = `!${node.print(slot, row)}`;
-          absent.set(text, { kind: 'absent', fact: text, ...node.at(tick), pattern: { slot, row } });
+          absent.set(text, {
+            kind: 'absent',
+            fact: text,
+            ...node.at(tick),
+            pattern: { slot, row },
+          });
         }
       }
       return [...byRelevance(positive, fact), ...absent.values()];

@@ -5,6 +5,7 @@
  */
 
 import { at } from '../../base/assert.ts';
+import { isFaultChannel } from '../../language/ir/rejection.ts';
 import type { NodeInput } from '../exec/node-state.ts';
 import type { Fact } from '../exec/value.ts';
 import type { SentMessage } from './cluster.ts';
@@ -60,7 +61,7 @@ export class InputLog {
     const log = this.processes.get(node) ?? { ticks: [], crashes: [] };
     this.processes.set(node, log);
     const tick = log.ticks.push({ at: now, inputs }) - 1;
-    this.#outbox = sent.toReversed();
+    this.#outbox = sent.filter(({ channel }) => !isFaultChannel(channel)).reverse();
     for (const { reads } of this.#take(node, inputs)) reads.push({ at: now, tick });
   }
 

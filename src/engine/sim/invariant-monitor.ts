@@ -51,6 +51,8 @@ export interface Violation {
   readonly facts: readonly BodyFact[];
   /** For an eventual property, the body and the conclusion with the values filled in. */
   readonly atQuiescence?: string;
+  /** For an eventual property, the atoms of the conclusion. */
+  readonly awaited?: readonly BodyFact[];
 }
 
 /** The verdict on a declared invariant over all runs so far. */
@@ -267,15 +269,16 @@ function violationOf({ invariant, variables, standIns }: Check, row: Fact): Viol
     if (arg?.kind === 'variable') return binding[arg.name] ?? null;
     return arg?.kind === 'int' || arg?.kind === 'bool' || arg?.kind === 'string' ? arg.value : null;
   };
-  const facts = invariant.body.flatMap((literal): readonly BodyFact[] => {
+  const factOf = (literal: Literal): readonly BodyFact[] => {
     if (literal.kind !== 'atom') return [];
     const { relation, at, args } = literal.atom;
     const name = standIns?.get(relation) ?? relation;
     return [{ relation: name, at: known(at), args: args.map(known) }];
-  });
-  const violation = { invariant: invariant.name, binding, facts };
+  };
+  const violation = { invariant: invariant.name, binding, facts: invariant.body.flatMap(factOf) };
   if (invariant.scope !== 'eventually') return violation;
-  return { ...violation, atQuiescence: printInstance(invariant, binding) };
+  const awaited = invariant.conclusion.flatMap(factOf);
+  return { ...violation, awaited, atQuiescence: printInstance(invariant, binding) };
 }
 
 /** Prints the atoms of the body and the false conclusion, with the values of their variables. */

@@ -24,7 +24,7 @@ import {
   type FaultRates,
   type ScheduledPartition,
 } from './faults.ts';
-import { eventualTraceMax, healAndCheck, relatedEvents } from './heal.ts';
+import { healAndCheck } from './heal.ts';
 import type { History } from './history.ts';
 import type { InputLog } from './input-log.ts';
 import {
@@ -36,7 +36,7 @@ import {
 import { SimulationRecorder } from './record-simulation.ts';
 import type { RunRecord } from './run-record.ts';
 import { Simulator, type SimulatorCounters, type SimulatorObserver } from './simulator.ts';
-import { type TraceEvent, withoutLogTraffic } from './trace.ts';
+import type { TraceEvent } from './trace.ts';
 
 export interface SimulationOptions {
   readonly seed: number;
@@ -263,7 +263,7 @@ export function* simulateTimeSliced(
   let failedAt: number | null = null;
   let recorded: RunRecord | null = null;
   const hasEventual = eventualProperties(program).length > 0;
-  const lastEvents = (): readonly TraceEvent[] => simulator.trace.last().slice(-limits.traceMax);
+  const lastEvents = (): readonly TraceEvent[] => simulator.trace.last();
   // Only the first failure is kept, so each of these values is set once.
   const markFailure = (): void => {
     trace ??= lastEvents();
@@ -273,12 +273,7 @@ export function* simulateTimeSliced(
   };
   const recordViolations = (found: readonly Violation[]): void => {
     for (const violation of found) violations.push({ violation, at: simulator.now });
-    if (found.length === 0) return;
-    const own = program.written?.invariants.map(({ name }) => name) ?? [];
-    if (found.every(({ invariant }) => own.includes(invariant))) {
-      trace ??= withoutLogTraffic(program, lastEvents());
-    }
-    markFailure();
+    if (found.length > 0) markFailure();
   };
   let skipped: RuntimeFault | null = null;
   const observer: SimulatorObserver = {
@@ -321,8 +316,7 @@ export function* simulateTimeSliced(
       if (brokenDependencies.length > 0) markFailure();
     },
   };
-  const traceMax = Math.max(limits.traceMax, hasEventual ? eventualTraceMax : 0);
-  const settings = { ...options, clients, batchUs: 500, traceMax };
+  const settings = { ...options, clients, batchUs: 500, traceMax: limits.traceMax };
   const simulator = new Simulator(deployment, settings, observer);
   const hasStates = options.commands <= commandsWithStatesMax;
   const recorder = options.records
@@ -338,11 +332,8 @@ export function* simulateTimeSliced(
   const eventually = heals
     ? yield* healAndCheck(simulator, eventual, clientFacts)
     : eventual.unchecked;
-  for (const violation of eventually.violations) {
-    trace ??= relatedEvents(simulator.trace.last(), violation).slice(-limits.traceMax);
-    // An eventual property fails only at the end, so a replay must not be cut off.
-    shownAfter ??= limits.ticksMax;
-  }
+  // An eventual property fails only at the end, so a replay must not be cut off.
+  if (eventually.violations.length > 0) shownAfter ??= limits.ticksMax;
   recordViolations(eventually.violations);
   const stopWhileHealing = heals ? faultStop(simulator, limits) : null;
   const stop = stopWhileHealing ?? ended;

@@ -85,25 +85,6 @@ export class Trace {
   }
 }
 
-/**
- * Drops the traffic that the expansion of a program has added, except for the arrival of commands
- * at replicas.
- */
-export function withoutLogTraffic(
-  program: Program,
-  events: readonly TraceEvent[],
-): readonly TraceEvent[] {
-  const { written = program, display } = program;
-  const timers = written.roles.flatMap((role) => role.timers.map(({ name }) => name));
-  return events.filter((event) => {
-    if (event.kind === 'timer') return timers.includes(event.name);
-    if (!('channel' in event) || channelNamed(written, event.channel) !== undefined) return true;
-    const to = channelNamed(program, event.channel)?.to;
-    const hasCommand = display?.carriers.some(({ name }) => name === event.channel);
-    return event.kind === 'receive' && hasCommand && written.roles.some(({ name }) => name === to);
-  });
-}
-
 /** Prints an event of a run of `program` on one line. */
 export function printTraceEvent(event: TraceEvent, program: Program): string {
   const time = `${(event.at / 1000).toFixed(3)} ms`.padStart(14);

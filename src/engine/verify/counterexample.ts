@@ -4,16 +4,16 @@
  */
 
 import { printValue } from '../exec/value.ts';
+import type { Causes, FailedRun } from '../sim/failed-run.ts';
 import { type BodyFact, printBodyFact, type Violation } from '../sim/invariant-monitor.ts';
 import type { RunRecord } from '../sim/run-record.ts';
 import { printMessage } from '../sim/trace.ts';
-import type { Causes, Witness } from '../sim/witness.ts';
 import { logTrail } from './log-trail.ts';
-import { startingRuns } from './model/local-runs.ts';
-import type { LocalRun } from './model/local-steps.ts';
 import type { ClientCommand } from './model/command-set.ts';
 import type { GlobalState } from './model/global-state.ts';
 import type { HistoryEvent } from './model/history-event.ts';
+import { startingRuns } from './model/local-runs.ts';
+import type { LocalRun } from './model/local-steps.ts';
 import type { System } from './model/system.ts';
 import type { Trail } from './model/trail.ts';
 import { mapSteps, noDuplicate, type Transition } from './model/transitions.ts';
@@ -40,7 +40,7 @@ export interface Counterexample {
   readonly run: RunRecord;
   readonly replay: Replay;
   /** Absent if no fact shows the failure, as in a stall. `withCauses` replaces it by `causes`. */
-  readonly witness?: Witness;
+  readonly failedRun?: FailedRun;
   readonly causes?: Causes;
 }
 
@@ -119,7 +119,7 @@ export function counterexampleOf(
       sent: replay.commands,
     },
     ...(facts && {
-      witness: { program, clients, facts, violation, ...logTrail(system, warmUp, start, trail) },
+      failedRun: { program, clients, facts, violation, ...logTrail(system, warmUp, start, trail) },
     }),
   };
 }

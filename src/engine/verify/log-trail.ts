@@ -1,10 +1,11 @@
 /** Repeats a run of the model checker tick by tick, to log it as the simulator logs its runs. */
 
 import { at } from '../../base/assert.ts';
+import { isFaultChannel } from '../../language/ir/rejection.ts';
 import { equalValues } from '../exec/value.ts';
 import { Cluster, type TickOutput } from '../sim/cluster.ts';
+import type { FailedRun } from '../sim/failed-run.ts';
 import { InputLog } from '../sim/input-log.ts';
-import type { Witness } from '../sim/witness.ts';
 import type { GlobalState } from './model/global-state.ts';
 import { runsOf } from './model/local-runs.ts';
 import type { LocalRun } from './model/local-steps.ts';
@@ -18,7 +19,7 @@ export function logTrail(
   warmUp: readonly LocalRun[],
   start: GlobalState,
   { transitions }: Trail,
-): Pick<Witness, 'log' | 'at'> {
+): Pick<FailedRun, 'log' | 'at'> {
   const logger = new TrailLogger(system);
   for (const run of warmUp) logger.repeat(run);
   mapSteps(start, transitions, (before, transition) => logger.follow(before, transition));
@@ -66,9 +67,18 @@ class TrailLogger {
     const onTick = ({ sent }: TickOutput): void => {
       this.log.tick(node, this.now, inputs.splice(0), sent);
       for (const { channel, fact, address } of sent) {
+        if (isFaultChannel(channel)) continue;
         const to = address.kind === 'process' ? system.place(address.process).label : '';
         const message = this.log.messages.length;
-        this.log.add({ kind: 'send', at: this.now, node, to, channel: channel.name, fact, message });
+        this.log.add({
+          kind: 'send',
+          at: this.now,
+          node,
+          to,
+          channel: channel.name,
+          fact,
+          message,
+        });
       }
     };
     this.#cluster.machine(process).load(state);
@@ -93,7 +103,8 @@ class TrailLogger {
     const copy = copies.find(({ reads, loss }) => reads.length === 0 && !loss) ?? copies.at(-1);
     const message = copy === undefined ? messages.length : messages.indexOf(copy);
     // A client's request is sent at the moment at which it is read.
-    if (copy === undefined) this.log.add({ ...event, kind: 'send', node: info.sender, to, message });
+    if (copy === undefined)
+      this.log.add({ ...event, kind: 'send', node: info.sender, to, message });
     this.log.add({ ...event, kind, node: to, message });
   }
 }

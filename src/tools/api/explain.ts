@@ -5,19 +5,19 @@ import { defined } from '../../base/assert.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { memoized } from '../../base/memoized.ts';
 import type { Result } from '../../base/result.ts';
+import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import { topologyOf } from '../../engine/exec/topology.ts';
+import type { Value } from '../../engine/exec/value.ts';
 import { explainFact } from '../../engine/provenance/explain.ts';
 import type { ClauseSource, Explanation } from '../../engine/provenance/explanation.ts';
 import { parseQuery, type Query } from '../../engine/provenance/query.ts';
 import { ReplayedRun } from '../../engine/provenance/replay.ts';
-import { Derivations } from '../../engine/provenance/why.ts';
-import { InputLog } from '../../engine/sim/input-log.ts';
-import { defaultClients } from '../../engine/sim/simulate.ts';
-import type { ExternalFunctions } from '../../engine/exec/functions.ts';
-import type { Value } from '../../engine/exec/value.ts';
 import { Slice } from '../../engine/provenance/slice.ts';
+import { Derivations } from '../../engine/provenance/why.ts';
+import { type Causes, type FailedRun, failedRunOf } from '../../engine/sim/failed-run.ts';
+import { InputLog } from '../../engine/sim/input-log.ts';
 import type { BodyFact, Violation } from '../../engine/sim/invariant-monitor.ts';
-import type { Causes, Witness } from '../../engine/sim/witness.ts';
+import { defaultClients } from '../../engine/sim/simulate.ts';
 import { getOrCompute } from '../../engine/verify/model/caches.ts';
 import type { VerificationResult } from '../../engine/verify/verify.ts';
 import type { Clause } from '../../language/ir/clause.ts';
@@ -27,7 +27,7 @@ import type { Checked } from '../../language/syntax/load.ts';
 import { isWritten } from '../../language/syntax/written.ts';
 import { placeOfSpan } from './clause-places.ts';
 import type { Texts } from './load.ts';
-import type { SimulateOptions } from './simulate.ts';
+import { type SimulateOptions, simulateAndCheck } from './simulate.ts';
 
 export interface Explainer {
   /** The log to pass to the one run that is explained. */
@@ -67,32 +67,43 @@ export function createExplainer(
   };
 }
 
-/** Replaces the witness of a counterexample by its causes. */
+/** Replaces the failed run of a counterexample by its causes. */
 export function withCauses(
   result: VerificationResult,
   texts: Texts,
   functions: ExternalFunctions,
 ): VerificationResult {
-  if (result.counterexample?.witness === undefined) return result;
-  const { witness, ...shown } = result.counterexample;
-  const causes = causesOf(witness, texts, functions);
+  if (result.counterexample?.failedRun === undefined) return result;
+  const { failedRun, ...shown } = result.counterexample;
+  const causes = causesOf(failedRun, texts, functions);
   return { ...result, counterexample: { ...shown, ...(causes && { causes }) } };
 }
 
+/** Repeats a run that has violated something. The first run has kept no log, which is costly. */
+export async function causesOfRun(texts: Texts, options: SimulateOptions): Promise<Causes | null> {
+  const log = new InputLog();
+  const result = await simulateAndCheck(texts.running.program, { ...options, log });
+  const { linearizable: check } = result;
+  const failedRun = failedRunOf(result, log, check?.kind === 'violated' ? check.answer : null);
+  return failedRun && causesOf(failedRun, texts, options.functions ?? {});
+}
+
 /** Returns null if the user's clauses have no part in the failure. */
-export function causesOf(witness: Witness, texts: Texts, functions: ExternalFunctions): Causes | null {
-  const { program, clients, log, at: end, violation } = witness;
+function causesOf(failedRun: FailedRun, texts: Texts, functions: ExternalFunctions): Causes | null {
+  const { program, clients, log, at: end, violation } = failedRun;
   // The run may be one of the original, or of the program without replication.
   const running = { ...texts.running, program };
   const original = texts.base ?? texts.original;
   const sources = new Map<string, ClauseSource>();
-  const source = (id: string) => getOrCompute(sources, id, () => sourceOf({ running, original }, id));
+  const source = (id: string) =>
+    getOrCompute(sources, id, () => sourceOf({ running, original }, id));
   const run = new ReplayedRun(topologyOf(program, { clients, functions }), log, functions);
-  const slice = new Slice(new Derivations(run), witness, (id) => source(id).isAdded === true);
-  const awaited = violation && texts.running.contractOf && awaitedByLaw(violation);
-  if (awaited) slice.addMissing(awaited);
-  else for (const fact of witness.facts) slice.addFact(fact);
-  const steps = slice.causes();
+  const byLaw = violation && texts.running.contractOf && awaitedByLaw(violation);
+  const question = byLaw
+    ? { facts: [], awaited: [byLaw] }
+    : { ...violation, facts: failedRun.facts };
+  const isAdded = (id: string): boolean => source(id).isAdded === true;
+  const steps = new Slice(new Derivations(run), failedRun, isAdded).causesOf(question);
   if (steps.length === 0) return null;
   const times = [...log.processes.values()].flatMap(({ ticks, crashes }) => [
     ...ticks.filter(({ inputs }) => inputs.some(({ kind }) => kind !== 'message')),
@@ -100,15 +111,23 @@ export function causesOf(witness: Witness, texts: Texts, functions: ExternalFunc
   ]);
   return {
     steps,
-    clauses: Object.fromEntries(steps.flatMap(({ clauses }) => clauses).map((id) => [id, source(id)])),
+    clauses: Object.fromEntries(
+      steps.flatMap(({ clauses }) => clauses).map((id) => [id, source(id)]),
+    ),
     events: [...times, ...log.messages].filter(({ at }) => at <= end).length,
+    // A broken dependency has two facts.
+    isOfAnswer: violation === undefined && failedRun.facts.length === 1,
   };
 }
 
 /** A liveness law of std/contract.ir fails for lack of a delivery, which its facts do not name. */
 function awaitedByLaw({ invariant, binding }: Violation): BodyFact | undefined {
   const { x = null, r = null, q = null, s = null, t = null, hole = null } = binding;
-  const deliver = (at: Value | null, ...args: BodyFact['args']) => ({ relation: 'deliver', at, args });
+  const deliver = (at: Value | null, ...args: BodyFact['args']) => ({
+    relation: 'deliver',
+    at,
+    args,
+  });
   if (invariant === 'progress') return deliver(null, null, x);
   if (invariant === 'noHoles') return deliver(r, hole, null);
   if (invariant !== 'catchUp') return undefined;

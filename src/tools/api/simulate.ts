@@ -5,6 +5,7 @@
 import { runTimeSliced } from '../../base/time-slice.ts';
 import type { Explanation } from '../../engine/provenance/explanation.ts';
 import { describeBrokenDependency } from '../../engine/sim/dependency-monitor.ts';
+import type { Causes } from '../../engine/sim/failed-run.ts';
 import type { RunRecord } from '../../engine/sim/run-record.ts';
 import { withSmallConstants } from '../../engine/sim/shrink.ts';
 import {
@@ -108,6 +109,8 @@ export interface SimulationDocument
   readonly run?: RunRecord;
   /** Present with `--why` or `--why-not`. */
   readonly provenance?: readonly Explanation[];
+  /** Present if facts show a violation. */
+  readonly causes?: Causes;
 }
 
 /** `faults` are the kinds of fault that the run could inject. */

@@ -2,13 +2,13 @@
  * Builds the counterexample for a finding of random testing, by replaying the run from its seed.
  */
 import { defined } from '../../../base/assert.ts';
+import { failedRunOf } from '../../sim/failed-run.ts';
 import { InputLog } from '../../sim/input-log.ts';
-import { witnessOf } from '../../sim/witness.ts';
-import { checkSimulatedHistory } from './observed-history.ts';
 import { printTraceEvent, type TraceEvent } from '../../sim/trace.ts';
 import { type Counterexample, eventuallyHint } from '../counterexample.ts';
 import { ClientInterface } from '../model/client-interface.ts';
 import { type DiagramEvent, drawSpaceTime } from '../space-time.ts';
+import { checkSimulatedHistory } from './observed-history.ts';
 import {
   hotKeys,
   type RandomFinding,
@@ -26,8 +26,10 @@ export function randomCounterexample(programs: Programs, finding: RandomFinding)
   const log = new InputLog();
   const result = simulateRun(program, run, programs.functions, { log });
   const isHistory = finding.what === 'linearizability';
-  const check = isHistory ? checkSimulatedHistory(programs.original, result, programs.functions) : null;
-  const witness = witnessOf(result, log, check?.kind === 'violated' ? check.answer : null);
+  const check = isHistory
+    ? checkSimulatedHistory(programs.original, result, programs.functions)
+    : null;
+  const failedRun = failedRunOf(result, log, check?.kind === 'violated' ? check.answer : null);
   const clients = new ClientInterface(program);
   // If no single event caused the violation, the last events are shown.
   const trace = result.trace ?? result.lastEvents;
@@ -52,14 +54,14 @@ export function randomCounterexample(programs: Programs, finding: RandomFinding)
       flags: replayFlags(run),
       of: taskKind === 'assumed' ? 'original' : 'plan',
     },
-    ...(witness && { witness }),
+    ...(failedRun && { failedRun }),
   };
 }
 
 /** Returns the flags of `sim` that reproduce the run. */
 function replayFlags(run: RandomRun): readonly string[] {
   const { seed, commands, clients, faults, keptFaults } = run;
-  const kept = keptFaults === null ? 'all' : keptFaults.join(',') || 'none';
+  const kept = keptFaults === null ? 'all' : printRanges(keptFaults) || 'none';
   return [
     ...['--seed', String(seed), '--commands', String(commands)],
     ...(clients === null ? [] : ['--clients', String(clients)]),
@@ -67,6 +69,13 @@ function replayFlags(run: RandomRun): readonly string[] {
     ...['--faults', faults.join(',') || 'none'],
     ...['--replay', run.shrinks ? `small:${kept}` : kept],
   ];
+}
+
+/** Prints ascending numbers as in `0-3,7`. */
+function printRanges(numbers: readonly number[]): string {
+  const firsts = numbers.filter((each) => !numbers.includes(each - 1));
+  const lasts = numbers.filter((each) => !numbers.includes(each + 1));
+  return firsts.map((first, at) => (first === lasts[at] ? first : `${first}-${lasts[at]}`)).join();
 }
 
 /** Converts a trace to diagram rows. A message is drawn at its arrival, so sends get no row. */

@@ -14,7 +14,12 @@ import { groupsOf } from '../../../language/ir/size.ts';
 import type { EventualOutcome } from '../../sim/eventual-monitor.ts';
 import type { FaultName } from '../../sim/faults.ts';
 import type { Violation } from '../../sim/invariant-monitor.ts';
-import { type Circumstances, type Counterexample, counterexampleOf, invariantClaim } from '../counterexample.ts';
+import {
+  type Circumstances,
+  type Counterexample,
+  counterexampleOf,
+  invariantClaim,
+} from '../counterexample.ts';
 import { EventualChecker, losing } from '../eventual/checker.ts';
 import { addressedProgram, ClientInterface } from '../model/client-interface.ts';
 import { type BoundaryValues, boundaryValuesOf, clientChannels } from '../model/client-values.ts';
@@ -130,7 +135,12 @@ export function runRound(subject: RandomSubject, { kind, run }: RandomTask): Rou
 
 /** What is wrong with a run. A suspect has a history that the guided replay did not match. */
 type Defect =
-  | { readonly what: string; readonly claim: string; readonly violation?: Violation; readonly run: ScheduledRun }
+  | {
+      readonly what: string;
+      readonly claim: string;
+      readonly violation?: Violation;
+      readonly run: ScheduledRun;
+    }
   | { readonly what: 'suspect'; readonly check: HistoryCheck; readonly run: ScheduledRun };
 
 class Round {
@@ -410,7 +420,11 @@ class Round {
 
   #finding(
     kind: 'violated' | 'stalls',
-    { what, run, ...about }: Pick<Defect, 'what' | 'run'> & Pick<Circumstances, 'claim' | 'violation'>,
+    {
+      what,
+      run,
+      ...about
+    }: Pick<Defect, 'what' | 'run'> & Pick<Circumstances, 'claim' | 'violation'>,
   ): RoundFinding {
     const { plan } = this.#systems;
     const trail = trailOf(run.start, run.transitions, { marksCrashes: false });
@@ -426,7 +440,12 @@ class Round {
 }
 
 function defectOfViolation(violation: Violation, run: ScheduledRun): Defect {
-  return { what: `invariant ${violation.invariant}`, claim: invariantClaim(violation), violation, run };
+  return {
+    what: `invariant ${violation.invariant}`,
+    claim: invariantClaim(violation),
+    violation,
+    run,
+  };
 }
 
 function faultsOf({ transitions }: ScheduledRun): readonly FaultName[] {

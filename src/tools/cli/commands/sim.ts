@@ -5,6 +5,7 @@ import { err, ok, type Result } from '../../../base/result.ts';
 import { describeFault } from '../../../engine/exec/fault.ts';
 import type { Explanation } from '../../../engine/provenance/explanation.ts';
 import type { Query } from '../../../engine/provenance/query.ts';
+import type { Causes } from '../../../engine/sim/failed-run.ts';
 import {
   defaultFaultRates,
   type FaultName,
@@ -24,6 +25,7 @@ import { clausePlaces } from '../../api/clause-places.ts';
 import type { Explainer } from '../../api/explain.ts';
 import type { Texts } from '../../api/load.ts';
 import {
+  type SimulateOptions,
   type Simulation,
   type SimulationVerdict,
   simulateAndCheck,
@@ -124,10 +126,8 @@ export async function simCommand(
     interrupt.dispose();
     return reportFailure(terminal, questions.error, flags.json);
   }
-  const result = await simulateAndCheck(program, {
-    limits: flags.events ? { traceMax: eventsMax } : {},
-    records: flags.out !== undefined || (flags.events && flags.json),
-    log: explainer?.log ?? null,
+  const { signal } = interrupt;
+  const options = {
     seed,
     faults,
     commands,
@@ -136,19 +136,25 @@ export async function simCommand(
     limitTicks,
     ...replay,
     functions,
-    signal: interrupt.signal,
+    signal,
+  };
+  const result = await simulateAndCheck(program, {
+    ...options,
+    limits: flags.events ? { traceMax: eventsMax } : {},
+    records: flags.out !== undefined || (flags.events && flags.json),
+    log: explainer?.log ?? null,
   });
+  const causes = await causesIfViolated(result, texts, options);
   // These flags ask about the first run.
   const isFocused = isAsked || (flags.contract ?? flags.replay) !== undefined;
   const skipsMoves = flags.fixed || isFocused || statuses[result.verdict] !== EXIT.yes;
   const schedules = skipsMoves ? [] : [{ seed, faults }];
-  const { signal } = interrupt;
   const checked = await checkMoves(read.value, file, schedules, { functions, signal });
   interrupt.dispose();
   if (checked.kind === 'err') return reportFailure(terminal, checked.error, flags.json);
   const moves = checked.value;
   const provenance = explainer ? questions.value.map((each) => explainer.explain(...each)) : [];
-  printRun(context, { file, flags, texts, result, moves, provenance, faults });
+  printRun(context, { file, flags, texts, result, moves, provenance, faults, causes });
   if (flags.out !== undefined && result.run !== null) {
     const { writeSequenceSvg } = await import('../report/sequence-svg.ts');
     const title = `${program.name}, seed ${result.seed}: ${result.verdict}`;
@@ -162,6 +168,12 @@ export async function simCommand(
   );
   const isWrong = isMistaken || failedMoves(moves) !== undefined;
   return interrupt.status() ?? (isWrong ? EXIT.no : statuses[result.verdict]);
+}
+
+/** The code of provenance is loaded only if it is needed. */
+async function causesIfViolated({ verdict }: Simulation, texts: Texts, options: SimulateOptions) {
+  if (verdict !== 'violated') return null;
+  return (await import('../../api/explain.ts')).causesOfRun(texts, options);
 }
 
 type Question = readonly [Explanation['question'], Query];
@@ -188,17 +200,18 @@ interface Run {
   readonly moves: readonly MoveSimulation[];
   readonly provenance: readonly Explanation[];
   readonly faults: readonly string[];
+  readonly causes: Causes | null;
 }
 
 function printRun(
   { terminal }: Context,
-  { file, flags, texts, result, moves, provenance, faults }: Run,
+  { file, flags, texts, result, moves, provenance, faults, causes }: Run,
 ): void {
   const { program } = texts.running;
   const { verdict } = result;
   if (flags.json) {
     const { run, ...first } = simulationDocument(result, faults);
-    const summary = withMoves(first, moves);
+    const summary = withMoves({ ...first, ...(causes && { causes }) }, moves);
     const document = flags.events ? { ...summary, events: result.lastEvents, run } : summary;
     terminal.out.write(jsonText(provenance.length > 0 ? { ...document, provenance } : document));
   } else {
@@ -218,7 +231,7 @@ function printRun(
       provenanceReport(each, result, flags.verbose, terminal.out),
     );
     if (reports.length === 0 || flags.events || flags.history)
-      reports.push(simulationReport(view, terminal.out));
+      reports.push(simulationReport({ ...view, causes, verbose: flags.verbose }, terminal.out));
     terminal.out.write(reports.join('\n'));
     if (result.fault !== null) {
       const fault = describeFault(result.fault, places);
@@ -256,18 +269,22 @@ interface Replay {
 }
 
 /**
- * Parses how `verify` ran a counterexample: `all`, `none` or the numbers of the injected faults.
- * The prefix `small:` selects the small constants in the templates.
+ * Parses how `verify` ran a counterexample: `all`, `none` or the numbers of the injected faults,
+ * as in `0-3,7`. The prefix `small:` selects the small constants in the templates.
  */
 function readReplay({ replay, why, whyNot }: SimFlags): Parsed<Replay> {
   if (replay === undefined)
     return ok({ rates: defaultFaultRates, shrinks: false, keptFaults: null });
-  const [, small, kept] = /^(small:)?(all|none|\d{1,9}(?:,\d{1,9})*)$/.exec(replay) ?? [];
+  const [, small, kept] = /^(small:)?(all|none|\d{1,6}(?:[,-]\d{1,6})*)$/.exec(replay) ?? [];
   if (kept === undefined) return badValue('--replay', replay, 'the value that `verify` printed');
   const shrinks = small !== undefined;
   if (shrinks && why.length + whyNot.length > 0) {
     return badValue('--replay', replay, 'a run without `small:` for --why and --why-not');
   }
-  const keptFaults = kept === 'all' ? null : (kept.match(/\d+/g) ?? []).map(Number);
+  const numbers = (kept.match(/[\d-]+/g) ?? []).flatMap((range) => {
+    const [first = 0, last = first] = range.split('-').map(Number);
+    return Array.from({ length: last - first + 1 }, (_, offset) => first + offset);
+  });
+  const keptFaults = kept === 'all' ? null : numbers;
   return ok({ rates: harshFaultRates, shrinks, keptFaults });
 }

@@ -2,15 +2,15 @@
 
 import stringWidth from 'string-width';
 import { sum } from '../../../base/collections.ts';
-import { sortedBy } from '../../../base/order.ts';
-import type { Cause, Causes } from '../../../engine/sim/witness.ts';
 import { counted, grouped } from '../../../base/counted.ts';
+import { sortedBy } from '../../../base/order.ts';
 import { type Explanation, isObstacle } from '../../../engine/provenance/explanation.ts';
 import { type OutlineRow, outline } from '../../../engine/provenance/outline.ts';
+import type { Cause, Causes } from '../../../engine/sim/failed-run.ts';
 import type { Simulation } from '../../api/simulate.ts';
 import { indented, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
-import { reportStream, screenLines, textOf, verdictLines } from './common.ts';
+import { field, reportStream, screenLines, textOf, verdictLines } from './common.ts';
 
 /** Deeper branches are not indented further. */
 const depthMax = 40;
@@ -53,6 +53,7 @@ export function provenanceReport(
 
 const verbs: Readonly<Record<Cause['kind'], string>> = {
   input: 'gets',
+  timer: 'fires',
   derive: 'derives',
   send: 'sends',
   lost: 'misses',
@@ -62,40 +63,62 @@ const verbs: Readonly<Record<Cause['kind'], string>> = {
 
 /** Formats the nearest causes that fit into `room` lines. `whole` says how to see the whole run. */
 export function causeLines(
-  { steps, clauses, events }: Causes,
+  causes: Causes,
   whole: string,
   room: number,
-  { columns, style }: Stream,
+  stream: Stream,
 ): readonly string[] {
-  const nodeWidth = Math.max(...steps.map(({ node }) => node.length));
-  const linesOf = ({ kind, node, text, to, clauses: ids }: Cause): readonly string[] => {
-    const places = ids.map((id) => clauses[id]?.place ?? '');
-    const place = places.join(',').replace(/,[^,]*:/g, ',');
-    const receivers = to.length === 0 ? '' : ` to ${to.toSorted().join(', ')}`;
-    const event = text.replace(/(?=, as )|$/, receivers);
-    const width = Math.max(20, columns - nodeWidth - place.length - 8);
-    const [first = '', second] = wrap(`${verbs[kind]} ${truncate(event, 2 * width - 30)}`, width, 2);
-    const paint = ['lost', 'crash', 'missing'].includes(kind) ? style.changed : String;
-    const start = `    ${node.padEnd(nodeWidth)}  ${paint(truncate(first, width).padEnd(width))}`;
-    const rest = second === undefined ? [] : [' '.repeat(nodeWidth + 6) + paint(truncate(second, width))];
-    return [`${start}  ${style.faint(place)}`.trimEnd(), ...rest];
-  };
-  const nearest = [...sortedBy(steps, ({ distance }) => distance)];
-  for (;;) {
-    const shown = steps.filter((each) => nearest.includes(each));
-    const messages = shown.filter(({ kind }) => kind !== 'derive' && kind !== 'missing');
-    const others = Math.max(0, events - sum(messages.map(({ to }) => Math.max(1, to.length))));
+  const { steps, events } = causes;
+  // Among equally near causes, the later ones matter more: the run was correct until then.
+  const nearest = sortedBy(steps.toReversed(), ({ distance }) => distance);
+  const format = (count: number, quotes: boolean): readonly string[] => {
+    const kept = new Set(nearest.slice(0, count));
+    const shown = steps.filter((each) => kept.has(each));
+    const shownEvents = shown.filter(({ kind }) => kind !== 'derive' && kind !== 'missing');
+    const others = events - sum(shownEvents.map(({ to }) => Math.max(1, to.length)));
     const farther = steps.length - shown.length;
-    const among = farther === 0 ? '' : `, and so ${farther === 1 ? 'is' : 'are'} ${counted(farther, 'more distant cause')}`;
-    const omitted = `${grouped(others)} of ${counted(events, 'event')} are left out${among}. ${whole}`;
-    const lines = [
-      '  Causes, in order',
-      ...shown.flatMap(linesOf),
-      ...indented(wrap(omitted, columns - 4), 4).map(style.faint),
+    const omitted = [
+      `${grouped(Math.max(0, others))} of ${counted(events, 'event')}: see ${whole}`,
     ];
-    if (lines.length <= room || nearest.length === 1) return lines;
-    nearest.pop();
-  }
+    if (farther > 0) omitted.push(`${counted(farther, 'more distant cause')}: see --verbose`);
+    return [
+      ...causeTable({ ...causes, steps: shown }, quotes, stream),
+      '',
+      ...field('Left out', [omitted.join('; ')], stream.columns),
+    ];
+  };
+  let lines = format(steps.length, true);
+  for (let count = Math.min(steps.length, room); lines.length > room && count > 0; count--)
+    lines = format(count, false);
+  return lines;
+}
+
+/** With `quotes`, the text of a clause follows the first cause that names it. */
+function causeTable({ steps, clauses }: Causes, quotes: boolean, { columns, style }: Stream) {
+  const nodeWidth = Math.max(...steps.map(({ node }) => node.length));
+  const margin = ' '.repeat(nodeWidth + 8);
+  const file = Object.values(clauses)[0]?.place.replace(/:\d+$/, '');
+  const quoted = new Set<string>();
+  const rows = steps.flatMap(({ kind, node, text, to, clauses: ids }) => {
+    const place = ids.map((id) => clauses[id]?.place.replace(`${file}:`, '')).join(',');
+    const receivers = to.length === 0 ? '' : ` to ${to.toSorted().join(', ')}`;
+    const event = `${verbs[kind]} ${text.replace(/(?=, as )|$/, receivers)}`;
+    const width = Math.max(20, columns - margin.length - place.length);
+    const [first = '', ...rest] = wrap(event, width).map((line) => truncate(line, width));
+    const paint = ['lost', 'crash', 'missing'].includes(kind) ? style.changed : String;
+    const fresh = ids.filter((id) => quotes && !quoted.has(id));
+    for (const id of fresh) quoted.add(id);
+    const texts = fresh.flatMap((id) => wrap(clauses[id]?.text ?? '', columns - margin.length, 2));
+    return [
+      `    ${node.padEnd(nodeWidth)}  ${paint(first.padEnd(width))}  ${style.faint(place)}`.trimEnd(),
+      ...(rest.length === 0 ? [] : [margin + paint(truncate(rest.join(' '), width))]),
+      ...texts.map((line) => margin + style.faint(line)),
+    ];
+  });
+  return [
+    `  Causes, in order${file === undefined ? '' : `, with their lines in ${file}`}`,
+    ...rows,
+  ];
 }
 
 function rowLines(

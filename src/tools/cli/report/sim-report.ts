@@ -3,6 +3,7 @@
 import { counted, grouped } from '../../../base/counted.ts';
 import { type ClausePlaces, describeFault } from '../../../engine/exec/fault.ts';
 import { describeBrokenDependency } from '../../../engine/sim/dependency-monitor.ts';
+import type { Causes } from '../../../engine/sim/failed-run.ts';
 import { printBodyFact, type Violation } from '../../../engine/sim/invariant-monitor.ts';
 import { eventuallyHint } from '../../../engine/verify/counterexample.ts';
 import type { HistoryCheck } from '../../../engine/verify/history/role-history.ts';
@@ -17,12 +18,14 @@ import {
   invariantTexts,
   rejectedTexts,
   reportStream,
+  screenLines,
   type Tone,
   textOf,
   verdictLines,
   violatedDependencyText,
 } from './common.ts';
 import { decisiveMoves, movesConclusion, movesTexts } from './moves-report.ts';
+import { causeLines } from './provenance-report.ts';
 
 export interface SimulationView {
   readonly file: string;
@@ -33,7 +36,9 @@ export interface SimulationView {
   readonly dropped?: readonly string[];
   readonly faults: readonly string[];
   readonly workload: Program['workload'];
-  /** The events that led to a violation. Empty if there is none. */
+  readonly causes?: Causes | null;
+  readonly verbose?: boolean;
+  /** The events before a failure, which are shown if it has no `causes`. */
   readonly trace: readonly string[];
   /** The lines for `--events`. Empty without that flag. */
   readonly events: readonly string[];
@@ -43,7 +48,7 @@ export interface SimulationView {
 
 export function simulationReport(view: SimulationView, output: Stream): string {
   const stream = reportStream(output);
-  const { result, moves = [], faults, trace, history, events } = view;
+  const { result, moves = [], faults, trace, history, events, causes } = view;
   const { figures, invariants, verdict, linearizable, fault } = result;
   const moved = decisiveMoves(moves, verdict);
   const [tag, tone, sentence] = moved ? movesConclusion(moved) : [verdict, ...conclusion(view)];
@@ -94,13 +99,15 @@ export function simulationReport(view: SimulationView, output: Stream): string {
       'If no caller makes such a call, export a `workload` (docs/reference/classes.md#the-workload).',
     );
 
-  const relation = result.violations[0]?.atQuiescence === undefined ? 'before' : 'related to';
-  const traceTitle = verdict === 'stalls' ? 'Last events' : `Events ${relation} the violation`;
+  const traceTitle = verdict === 'stalls' ? 'Last events' : 'Events before the violation';
+  const room = view.verbose ? Number.POSITIVE_INFINITY : screenLines - lines.length - 1;
   return textOf([
     ...lines,
     ...section('Client history', history),
     ...section('Events', events),
-    ...section(traceTitle, trace),
+    ...(causes
+      ? ['', ...causeLines(causes, '--events', room, stream)]
+      : section(traceTitle, trace)),
   ]);
 }
 

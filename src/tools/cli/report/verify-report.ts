@@ -8,7 +8,8 @@ import { counted, grouped } from '../../../base/counted.ts';
 import { locationOf } from '../../../base/linked-source.ts';
 import { nameList } from '../../../base/quoted.ts';
 import { positionAt } from '../../../base/source.ts';
-import type { Counterexample } from '../../../engine/verify/counterexample.ts';
+import type { Causes } from '../../../engine/sim/failed-run.ts';
+import type { Counterexample, Replay } from '../../../engine/verify/counterexample.ts';
 import { defaultScope } from '../../../engine/verify/model/scope.ts';
 import type { VerificationResult } from '../../../engine/verify/verify.ts';
 import type { Checked } from '../../../language/syntax/load.ts';
@@ -51,10 +52,15 @@ export interface VerifyView {
 
 export type LogResult = VerificationResult & { readonly log: string };
 
+/** The most lines of the client history that are shown beside causes. */
+const historyLinesMax = 10;
+
 type ModelCheck = NonNullable<VerificationResult['exhaustive']>;
 
 export function verifyReport(result: VerificationResult, view: VerifyView, output: Stream): string {
   const stream = reportStream(output);
+  const causes = result.counterexample?.causes;
+  if (causes !== undefined && !view.verbose) return causesReport(result, causes, view, stream);
   const { columns } = stream;
   const { exhaustive, random, invariants, counterexample, verdict, notCovered } = result;
   const { eventually = [], notInPlan = [] } = result;
@@ -68,12 +74,6 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
   const isWhole = verbose || (view.contract !== undefined && counterexample === null);
   const namesMax = (items: readonly unknown[]): number => (isWhole ? items.length : 6);
   add('At fault', ...culpritTexts(result, view));
-  if (counterexample?.causes !== undefined && !verbose) {
-    // The figures of the search would take the room of the causes.
-    if (counterexample.hint !== undefined) add('Hint', counterexample.hint);
-    const room = screenLines - summary.length - 1;
-    return textOf([...summary, '', ...counterexampleLines(counterexample, view, room, stream)]);
-  }
   if (verbose) add('Verdict', verdict);
   if (exhaustive !== null) {
     add('Bounds', boundsText(exhaustive));
@@ -107,6 +107,36 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
     '',
     ...counterexampleLines(counterexample, view, room, verbose ? output : stream),
   ]);
+}
+
+/** Leaves out the figures of the search and the list of events, to make room for the causes. */
+function causesReport(
+  result: VerificationResult,
+  causes: Causes,
+  view: VerifyView,
+  stream: Stream,
+): string {
+  const { columns } = stream;
+  const { hint, history, replay } = defined(result.counterexample ?? undefined, 'a violation');
+  // One answer is wrong only in view of the others.
+  const answers = causes.isOfAnswer ? lastLines(history, historyLinesMax) : [];
+  const head = [
+    ...verdictLines(...conclusion(result, view), stream),
+    ...field('At fault', culpritTexts(result, view), columns),
+    ...field('Hint', hint === undefined ? [] : [hint], columns),
+    '',
+    ...(answers.length === 0 ? [] : ['  Client history']),
+    ...answers.map((line) => truncate(`    ${line}`, columns)),
+  ];
+  const [found, replayed] = originLines(replay, view, columns);
+  const tail = replayed.length > 0 ? replayed : found;
+  const room = screenLines - head.length - tail.length;
+  return textOf([...head, ...causeLines(causes, wholeRunOf(replay), room, stream), ...tail]);
+}
+
+/** `--verbose` lists every step of the model checker, but only the end of a simulated run. */
+function wholeRunOf({ flags }: Replay): string {
+  return flags === undefined ? '--verbose' : 'the replay with --events';
 }
 
 function conclusion(
@@ -295,33 +325,19 @@ const diagramColumnsMax = 200;
 /** Formats a counterexample in `room` lines. A list that does not fit loses its beginning. */
 function counterexampleLines(
   { kind, claim, history, events, diagram, replay, causes }: Counterexample,
-  { input, isProgram, verbose }: VerifyView,
+  view: VerifyView,
   room: number,
   stream: Stream,
 ): readonly string[] {
   const { columns, isTerminal } = stream;
-  const { commands, faults, seed, flags, of } = replay;
-  // The model checker's configuration `none` still allows a lost message.
-  const isModelChecked = seed === undefined;
-  const injected =
-    faults === 'none' && isModelChecked ? 'no crash or duplication' : `faults: ${faults}`;
-  const setup = `${commands.join(', ')}; ${injected}${isModelChecked ? '' : `; seed ${seed}`}`;
-  const simulated = of === 'original' && !isProgram ? 'PROGRAM.ir' : input;
-  const brief = (lines: readonly string[], max: number, indent?: number): readonly string[] =>
-    verbose ? lines : limitLines(lines, max, indent);
+  const { verbose } = view;
   // The claim of a violation is already the verdict sentence.
-  const opening = kind === 'violated' ? [] : [...brief(labelled('', claim, columns, 2), 4, 2), ''];
-  const closing = [
-    ...brief(field('Found with', [setup], columns), 2),
-    ...(flags === undefined ? [] : replayLines(`optimize sim ${simulated}`, flags, columns)),
-  ];
-  const indent = (line: string): string => `    ${verbose ? line : truncate(line, columns - 4)}`;
-  if (causes !== undefined) {
-    const whole = flags === undefined ? '--verbose' : 'Replay with --events';
-    const causeRoom = room - closing.length - 1;
-    opening.push(...causeLines(causes, `${whole} shows the whole run.`, causeRoom, stream), '');
-    if (!verbose) return [...opening, ...closing];
-  }
+  const claimed = kind === 'violated' ? [] : labelled('', claim, columns, 2);
+  const lead = causes
+    ? causeLines(causes, wholeRunOf(replay), room, reportStream(stream))
+    : claimed;
+  const opening = lead.length === 0 ? [] : [...(verbose ? lead : limitLines(lead, 4, 2)), ''];
+  const closing = originLines(replay, view, columns).flat();
   // Lines that are reserved for the titles of the two lists and the space around them.
   const headings = 5;
   const listRoom = Math.max(4, room - opening.length - closing.length - headings);
@@ -334,6 +350,7 @@ function counterexampleLines(
     stringWidth(line) <= columns - 4 ? [line] : wrap(line, columns - 4, 3);
   const eventLines = verbose ? events : events.flatMap(wrapped);
   const run = diagram.length > 0 && fits ? diagram : lastLines(eventLines, eventRoom);
+  const indent = (line: string): string => `    ${verbose ? line : truncate(line, columns - 4)}`;
   return [
     ...opening,
     '  Client history',
@@ -343,6 +360,25 @@ function counterexampleLines(
     ...run.map(indent),
     '',
     ...closing,
+  ];
+}
+
+/** Returns the lines that say how a run was found, and those of the command that repeats it. */
+function originLines(
+  { commands, faults, seed, flags, of }: Replay,
+  { input, isProgram, verbose }: VerifyView,
+  columns: number,
+): [found: readonly string[], replayed: readonly string[]] {
+  // The model checker's configuration `none` still allows a lost message.
+  const isModelChecked = seed === undefined;
+  const injected =
+    faults === 'none' && isModelChecked ? 'no crash or duplication' : `faults: ${faults}`;
+  const setup = `${commands.join(', ')}; ${injected}${isModelChecked ? '' : `; seed ${seed}`}`;
+  const simulated = of === 'original' && !isProgram ? 'PROGRAM.ir' : input;
+  const found = field('Found with', [setup], columns);
+  return [
+    verbose ? found : limitLines(found, 2),
+    flags === undefined ? [] : replayLines(`optimize sim ${simulated}`, flags, columns),
   ];
 }
 

@@ -6,7 +6,7 @@ import type { BodyFact, Violation } from './invariant-monitor.ts';
 import type { SimulationResult } from './simulate.ts';
 
 /** It is plain data, so that a worker process can send it. */
-export interface Witness {
+export interface FailedRun {
   /** The program that ran, and the number of its clients. */
   readonly program: Program;
   readonly clients: number;
@@ -20,10 +20,9 @@ export interface Witness {
 
 /** An event that has led to a failure. */
 export interface Cause {
-  /** `input` is a request, a timer, or a fact that a template hands to the user's clauses. */
-  readonly kind: 'input' | 'derive' | 'send' | 'lost' | 'crash' | 'missing';
+  /** `input` is a fact that a template hands to the user's clauses. */
+  readonly kind: 'input' | 'timer' | 'derive' | 'send' | 'lost' | 'crash' | 'missing';
   readonly node: string;
-  readonly at: number;
   /** The fact with the tests that it has passed, or the facts that a crash has erased. */
   readonly text: string;
   /** The receivers of a message. Those on which the failure does not depend are left out. */
@@ -40,17 +39,19 @@ export interface Causes {
   readonly clauses: Readonly<Record<string, { readonly place: string; readonly text: string }>>;
   /** The number of messages, timer firings and crashes in the run, up to the failure. */
   readonly events: number;
+  /** True if the failure is an answer that a client must not get. */
+  readonly isOfAnswer: boolean;
 }
 
 /**
  * Returns null if no fact shows a failure of the run. `answer` is the position in its history of an
  * answer that no order explains.
  */
-export function witnessOf(
+export function failedRunOf(
   result: SimulationResult,
   { processes, messages }: InputLog,
   answer: number | null,
-): Witness | null {
+): FailedRun | null {
   const [violation] = result.violations;
   const [broken] = result.brokenDependencies;
   const event = answer === null ? undefined : result.history[answer];
