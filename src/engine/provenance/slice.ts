@@ -5,11 +5,13 @@
 
 import { at, defined } from '../../base/assert.ts';
 import { by, inOrder, sortedBy } from '../../base/order.ts';
+import type { Fact } from '../exec/value.ts';
 import type { Cause, FailedRun } from '../sim/failed-run.ts';
 import type { LoggedMessage } from '../sim/input-log.ts';
 import { type BodyFact, printBodyFact, type Violation } from '../sim/invariant-monitor.ts';
-import { wantedInputs } from './contributions.ts';
+import { canReach, wantedInputs } from './contributions.ts';
 import { isObstacle, type LazyStep, unreadKinds } from './explanation.ts';
+import { firings } from './join.ts';
 import type { Row } from './pattern.ts';
 import type { ReplayedNode } from './replay.ts';
 import { only, overlapping } from './timeline.ts';
@@ -238,14 +240,7 @@ export class Slice {
   /** Adds the crashes of a process up to a tick, with the facts that they have erased. */
   #addCrashes(node: ReplayedNode, last: number): void {
     for (const { at: atUs, before } of node.log.crashes.filter((each) => each.before <= last)) {
-      const lost = [...node.role.relations.keys()]
-        .filter((slot) => node.clausesOf(slot, 'next').some(({ id }) => !this.#isAdded(id)))
-        .flatMap((slot) =>
-          node
-            .find(slot, [], only(before - 1))
-            .filter(({ fact }) => node.find(slot, fact, only(before)).length === 0)
-            .map(({ fact }) => node.print(slot, fact)),
-        );
+      const lost = erasedFacts(node, before, this.#isAdded);
       const named = sortedBy(lost, (fact) => -this.#share(fact)).slice(0, lostFactsMax);
       const more = lost.length > named.length ? ` and ${lost.length - named.length} more` : '';
       const distance = named.some((fact) => this.#share(fact) === 1) ? 1 : detour;
@@ -291,6 +286,20 @@ export class Slice {
     this.#causes.set(key, cause);
     return cause;
   }
+}
+
+/** Prints what the user's `:+` clauses have derived for a tick after a crash, and it lacks. */
+function erasedFacts(node: ReplayedNode, tick: number, isAdded: (clause: string) => boolean) {
+  const erased = [...node.role.relations.keys()].flatMap((slot) => {
+    const isKept = (fact: Fact): boolean =>
+      node
+        .find(slot, node.keyOf(slot, fact), only(tick))
+        .some((held) => canReach(node, slot, held.fact, [fact]));
+    const clauses = node.clausesOf(slot, 'next').filter(({ id }) => !isAdded(id));
+    const fired = clauses.flatMap((clause) => firings(node, clause, [], tick - 1));
+    return fired.filter(({ fact }) => !isKept(fact)).map(({ fact }) => node.print(slot, fact));
+  });
+  return [...new Set(erased)];
 }
 
 /** Returns the values in a printed fact. Unlike in its columns, `acceptor:0` differs from 0. */

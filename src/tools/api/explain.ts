@@ -146,7 +146,11 @@ function sourceOf({ running, original }: Texts, id: string): ClauseSource {
   const source = running === original ? clause : sourceClause(original.program, role, clause);
   const isSame = source !== null && printClause(source) === text;
   const place = isSame ? placeOf(original, source) : placeOf(running, clause);
-  return { place, text, ...(source !== null && !isWritten(original, source) && { isAdded: true }) };
+  if (source !== null && !isWritten(original, source)) return { place, text, isAdded: true };
+  // An expansion renames the relations of the user's clauses.
+  const span = isSame ? original.spans.clause(source.id) : undefined;
+  const written = span && original.source.text.slice(span.start, span.end).replace(/\s+/g, ' ');
+  return { place, text: written ?? text };
 }
 
 function placeOf({ source, spans }: Checked, { id }: Clause): string {

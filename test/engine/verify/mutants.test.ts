@@ -1,8 +1,19 @@
 /** The model checker rejects every mutant plan and accepts its correct counterpart. */
 import { expect, test } from 'vitest';
+import { topologyOf } from '../../../src/engine/exec/topology.ts';
+import { ReplayedRun } from '../../../src/engine/provenance/replay.ts';
+import { Slice } from '../../../src/engine/provenance/slice.ts';
+import { Derivations } from '../../../src/engine/provenance/why.ts';
+import type { Cause, FailedRun } from '../../../src/engine/sim/failed-run.ts';
 import { soak } from '../../support/tiers.ts';
 import { mutantCases } from './mutants.ts';
 import { checkPlan } from './support.ts';
+
+function causesOf(failedRun: FailedRun): readonly Cause[] {
+  const { program, clients, log } = failedRun;
+  const run = new ReplayedRun(topologyOf(program, { clients, functions: {} }), log, {});
+  return new Slice(new Derivations(run), failedRun, () => false).causesOf(failedRun);
+}
 
 for (const each of mutantCases) {
   test(`${each.name}: the mutant gets the verdict ${each.verdict}`, () => {
@@ -16,6 +27,10 @@ for (const each of mutantCases) {
     expect(verdict).toBe(each.verdict);
     expect(counterexample?.events.length).toBeGreaterThan(0);
     expect(counterexample?.diagram.length).toBe((counterexample?.events.length ?? 0) + 1);
+    // A stall has no wrong answer that provenance could explain.
+    expect(counterexample?.failedRun === undefined).toBe(verdict === 'stalls');
+    if (counterexample?.failedRun)
+      expect(causesOf(counterexample.failedRun).map(({ kind }) => kind)).toContain('send');
   });
 
   test(`${each.name}: the correct plan refines the original`, () => {

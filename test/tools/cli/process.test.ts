@@ -36,7 +36,7 @@ test('a program from stdin gives a plan on stdout that verify accepts', soak, as
   const refuted = await runProcess(['verify', 'unsound.json', '--seeds', '6']);
   expect(refuted.status).toBe(1);
   expectOneScreen(refuted.out, /^\[violated\] The invariant unanimous is violated: reply/);
-  expect(refuted.out).toContain('Client history');
+  expect(refuted.out).toContain('Causes, in order');
 });
 
 test.each([

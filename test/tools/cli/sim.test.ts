@@ -43,7 +43,9 @@ test('a violated key is reported with the two conflicting facts', async () => {
   expect(out.replace(/\s+/g, ' ')).toContain(
     'the declared `key (c)` of last does not hold: server has last(client:0, 0) and last(client:0, 1) in one tick',
   );
-  expect(out).toContain('Events before the violation');
+  expect(out).toMatch(
+    /Causes, in order.*derives last\(client:0, 0\).*derives last\(client:0, 1\)/s,
+  );
   const json = await run('sim', 'untrue.ir', '--json');
   expect(json.status).toBe(1);
   expect(JSON.parse(json.out)).toMatchObject({
