@@ -263,7 +263,9 @@ export class Slice {
       if (step !== path.at(-1) && (step.clause === undefined || this.#isAdded(step.clause)))
         continue;
       const [fact, to] = splitAddress(step.fact);
-      const text = step.note === undefined ? fact : `${fact}: ${step.note}`;
+      // Causes show no times, and a run of the model checker has none.
+      const note = step.note?.replace(/ at [\d.]+ ms/g, '');
+      const text = note === undefined ? fact : `${fact}: ${note}`;
       // Obstacles have no common clock, so they come last, each before the one that it explains.
       const place = { ...step, ...(to !== '' && { node: to }), atMs: Number.MAX_VALUE, tick: 0 };
       this.#add(unreadKinds.includes(step.kind) ? 'lost' : 'missing', text, place, 0);

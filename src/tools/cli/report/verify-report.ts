@@ -119,14 +119,15 @@ function causesReport(
   const { columns } = stream;
   const { hint, history, replay } = defined(result.counterexample ?? undefined, 'a violation');
   // One answer is wrong only in view of the others.
-  const answers = causes.isOfAnswer ? lastLines(history, historyLinesMax) : [];
+  const answers = lastLines(causes.isOfAnswer ? history : [], historyLinesMax).map((line) =>
+    truncate(`    ${line}`, columns),
+  );
   const head = [
     ...verdictLines(...conclusion(result, view), stream),
     ...field('At fault', culpritTexts(result, view), columns),
     ...field('Hint', hint === undefined ? [] : [hint], columns),
     '',
-    ...(answers.length === 0 ? [] : ['  Client history']),
-    ...answers.map((line) => truncate(`    ${line}`, columns)),
+    ...(answers.length === 0 ? [] : ['  Client history', ...answers, '']),
   ];
   const [found, replayed] = originLines(replay, view, columns);
   const tail = replayed.length > 0 ? replayed : found;
