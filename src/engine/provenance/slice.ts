@@ -156,7 +156,9 @@ export class Slice {
     const { step, reader, effect } = visit;
     const { kind, fact, clause } = step;
     const isOwn = (id: string | undefined): boolean => id !== undefined && !this.#isAdded(id);
-    if (kind === 'request' && isOwn(reader)) return this.#addMessage(step, '', distance);
+    // A step without a reader is a failing fact itself.
+    if (kind === 'request' && (reader === undefined || isOwn(reader)))
+      return this.#addMessage(step, '', distance);
     if (step.node === undefined || step.tick === undefined) return undefined;
     if (!isOwn(clause) && !isOwn(reader)) return undefined;
     const node = this.#why.run.node(step.node);

@@ -121,7 +121,8 @@ describe('reports use the names and lines of the program as written', () => {
     const invariant = 'invariant small: withdraw(_, _, a, n), changed(a, _) => n < 10';
     writeFileSync('bank.ir', `${readFileSync(accounts, 'utf8')}\n${invariant}\n`);
     const { out } = await run('sim', 'bank.ir', '--tolerate', '1', '--keys', '2');
-    expect(out).toMatch(/small: withdraw\(.*bank:\d receives out\(withdraw\(client:\d/s);
+    expect(out).toMatch(/small: withdraw\(.*Causes.*client:\d +sends withdraw\(client:\d/s);
+    expect(out).toMatch(/bank:\d +derives changed\(/);
     expect(out).not.toMatch(added);
   });
 });
