@@ -24,7 +24,7 @@ import {
   type FaultRates,
   type ScheduledPartition,
 } from './faults.ts';
-import { eventualTraceMax, healAndCheck, relatedEvents } from './heal.ts';
+import { healAndCheck } from './heal.ts';
 import type { History } from './history.ts';
 import type { InputLog } from './input-log.ts';
 import {
@@ -36,7 +36,7 @@ import {
 import { SimulationRecorder } from './record-simulation.ts';
 import type { RunRecord } from './run-record.ts';
 import { Simulator, type SimulatorCounters, type SimulatorObserver } from './simulator.ts';
-import { type TraceEvent, withoutLogTraffic } from './trace.ts';
+import type { TraceEvent } from './trace.ts';
 
 export interface SimulationOptions {
   readonly seed: number;
@@ -147,6 +147,8 @@ export interface Defect {
 
 /** The outcome of one run. */
 export interface SimulationResult {
+  /** The program that ran, and the number of its clients. */
+  readonly subject: { readonly program: Program; readonly clients: number };
   readonly seed: number;
   readonly stop: SimulationStop;
   readonly history: History;
@@ -202,6 +204,8 @@ export interface SimulationResult {
    * The number of ticks, over all processes, up to the first failure, or null if there was none.
    */
   readonly shownAfter: number | null;
+  /** The simulated time of the first failure in microseconds, or null. */
+  readonly failedAt: number | null;
 }
 
 /** The evaluator keeps every tick of a batch, so it is not checked on longer chains. */
@@ -256,23 +260,20 @@ export function* simulateTimeSliced(
   const violations: { readonly violation: Violation; readonly at: number }[] = [];
   let trace: readonly TraceEvent[] | null = null;
   let shownAfter: number | null = null;
+  let failedAt: number | null = null;
   let recorded: RunRecord | null = null;
   const hasEventual = eventualProperties(program).length > 0;
-  const lastEvents = (): readonly TraceEvent[] => simulator.trace.last().slice(-limits.traceMax);
+  const lastEvents = (): readonly TraceEvent[] => simulator.trace.last();
   // Only the first failure is kept, so each of these values is set once.
   const markFailure = (): void => {
     trace ??= lastEvents();
     shownAfter ??= simulator.ticks;
+    failedAt ??= simulator.now;
     recorded ??= recorder?.finish() ?? null;
   };
   const recordViolations = (found: readonly Violation[]): void => {
     for (const violation of found) violations.push({ violation, at: simulator.now });
-    if (found.length === 0) return;
-    const own = program.written?.invariants.map(({ name }) => name) ?? [];
-    if (found.every(({ invariant }) => own.includes(invariant))) {
-      trace ??= withoutLogTraffic(program, lastEvents());
-    }
-    markFailure();
+    if (found.length > 0) markFailure();
   };
   let skipped: RuntimeFault | null = null;
   const observer: SimulatorObserver = {
@@ -315,8 +316,7 @@ export function* simulateTimeSliced(
       if (brokenDependencies.length > 0) markFailure();
     },
   };
-  const traceMax = Math.max(limits.traceMax, hasEventual ? eventualTraceMax : 0);
-  const settings = { ...options, clients, batchUs: 500, traceMax };
+  const settings = { ...options, clients, batchUs: 500, traceMax: limits.traceMax };
   const simulator = new Simulator(deployment, settings, observer);
   const hasStates = options.commands <= commandsWithStatesMax;
   const recorder = options.records
@@ -332,17 +332,15 @@ export function* simulateTimeSliced(
   const eventually = heals
     ? yield* healAndCheck(simulator, eventual, clientFacts)
     : eventual.unchecked;
-  for (const violation of eventually.violations) {
-    trace ??= relatedEvents(simulator.trace.last(), violation).slice(-limits.traceMax);
-    // An eventual property fails only at the end, so a replay must not be cut off.
-    shownAfter ??= limits.ticksMax;
-  }
+  // An eventual property fails only at the end, so a replay must not be cut off.
+  if (eventually.violations.length > 0) shownAfter ??= limits.ticksMax;
   recordViolations(eventually.violations);
   const stopWhileHealing = heals ? faultStop(simulator, limits) : null;
   const stop = stopWhileHealing ?? ended;
   const fault = stop === 'fault' ? simulator.fault : skipped;
   if (fault !== null) markFailure();
   return {
+    subject: { program, clients },
     seed: options.seed,
     stop,
     history: simulator.clients.history,
@@ -375,6 +373,7 @@ export function* simulateTimeSliced(
     lastEvents: lastEvents(),
     run: recorded ?? recorder?.finish() ?? null,
     shownAfter,
+    failedAt,
   };
 }
 
