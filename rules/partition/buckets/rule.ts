@@ -1,9 +1,8 @@
 /** The service rule `partition/buckets`. */
 
 import { BUCKETS_RULE } from '../../../src/language/ir/design.ts';
-import type { Keys } from '../../../src/language/ir/partition-key.ts';
 import { type ServiceRule, serviceRule } from '../../../src/optimizer/rewrite/services.ts';
-import { byKeys, keyed } from '../../shared/service-keys.ts';
+import { byKeys, type Keyed, keyed } from '../../shared/service-keys.ts';
 
 /**
  * Divides the state of a sequential role into buckets by key, which a controller can move between
@@ -21,7 +20,7 @@ export const partitionBuckets: ServiceRule = serviceRule({
   cites: [],
   pattern: '(replicated ?log (keyed[?keys] ?role)) => (bucketed[?keys] ?log ?role)',
   requires: keyed,
-  applies: (keys) => ({ keys: keys as Keys }),
+  applies: (keys) => keys as Keyed,
   summary: (written, role, design) =>
     `lets the state of \`${role}\` move between groups${byKeys(written, role, design)}`,
   theorem:

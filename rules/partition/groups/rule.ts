@@ -1,9 +1,8 @@
 /** The service rule `partition/groups`. */
 
-import type { Keys } from '../../../src/language/ir/partition-key.ts';
 import { isReplicated } from '../../../src/language/ir/schema.ts';
 import { type ServiceRule, serviceRule } from '../../../src/optimizer/rewrite/services.ts';
-import { byKeys, keyed } from '../../shared/service-keys.ts';
+import { byKeys, type Keyed, keyed } from '../../shared/service-keys.ts';
 
 /**
  * Partitions a replicated role by key, and gives each partition a log and replicas of its own. A durable
@@ -22,7 +21,7 @@ export const partitionGroups: ServiceRule = serviceRule({
   cites: [],
   pattern: '(replicated ?log (keyed[?keys] ?role)) => (partitioned[?keys] ?log ?role)',
   requires: keyed,
-  applies: (keys) => ({ keys: keys as Keys, hasGroups: true }),
+  applies: (keys) => ({ ...(keys as Keyed), hasGroups: true }),
   summary: (written, role, design) => {
     const owned = isReplicated(written) ? 'a log' : 'a process';
     return `gives each partition of \`${role}\` ${owned} of its own${byKeys(written, role, design)}`;

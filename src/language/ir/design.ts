@@ -7,6 +7,7 @@
 import type { Expression } from './expression.ts';
 import { type Keys, keyExpression } from './partition-key.ts';
 import type { Channel, Program, Role } from './program.ts';
+import type { RequestHolder } from './requests.ts';
 import { onceChannels } from './schema.ts';
 
 export interface ServiceDesign {
@@ -16,6 +17,8 @@ export interface ServiceDesign {
   readonly keys: Keys | null;
   /** True if several groups divide the keys. With neither a log nor buckets, they are partitions. */
   readonly hasGroups: boolean;
+  /** The facts that name a request, if a view of the role has no key but its request's. */
+  readonly holders?: readonly RequestHolder[];
   /** The requests that travel in markers, which one replica executes. */
   readonly reads?: readonly string[];
 }

@@ -18,6 +18,7 @@ import { type Expanded, expand, type Library } from '../replication/expand.ts';
 import type { Module } from '../replication/expansion.ts';
 import { bucketsOf } from '../replication/movable.ts';
 import type { Log } from '../replication/ports.ts';
+import { isCarried } from '../replication/state.ts';
 import { whyRepliesStray } from '../replication/stray-replies.ts';
 import { whyNotWithoutLog } from '../replication/unreplicated.ts';
 import type { LogItem } from './ast.ts';
@@ -243,6 +244,10 @@ function whyDesignMisfits(written: Program, design: Design, hasBuckets: boolean)
     // The certificate checks the keys on the written role, so none may route a generated name.
     const unknown = Object.keys(keys).find((each) => !visibleIn(written, role).get(each));
     if (unknown !== undefined) return `\`${name}\` does not read \`${unknown}\``;
+    const keyless = role.relations.find(
+      (each) => isCarried(role, each.name) && !Object.hasOwn(keys, each.name),
+    );
+    if (service.holders && keyless) return `\`${keyless.name}\` is state, but has no key`;
     const stray = whyRepliesStray(written, role, keys);
     if (stray !== null) return stray;
   }

@@ -101,7 +101,7 @@ function addedObstacle(checked: Checked | Designed, role: Role): Omit<Cause, 'ru
   if (request === undefined) return null;
   return {
     span: defined(spans.channel(request.name), 'source channels have a span'),
-    reason: `\`${request.name}\` is \`once\`, so all other facts of \`${name}\` need a key column; \`trace --declined\` says what is missing`,
+    reason: `\`${request.name}\` is \`once\`, so each partition needs its own sessions; \`trace --declined\` says what prevents that`,
   };
 }
 

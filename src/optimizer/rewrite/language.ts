@@ -26,6 +26,7 @@ import { canonicalJson } from '../../base/digest.ts';
 import type { NodeId } from '../../egraph/ids.ts';
 import { type Term, term } from '../../egraph/term.ts';
 import type { Atom, Clause, ClauseKind, Head, Literal } from '../../language/ir/clause.ts';
+import type { ServiceDesign } from '../../language/ir/design.ts';
 import { renameInClause } from '../../language/ir/edit.ts';
 import { type Expression, variable } from '../../language/ir/expression.ts';
 import { variablesOfClause } from '../../language/ir/names.ts';
@@ -93,7 +94,7 @@ export interface PartitionPayload {
 }
 
 /** A name, the keys of a role's inputs and relations, or a list of names (`services.ts`). */
-export type ServicePayload = string | Keys | readonly string[];
+export type ServicePayload = string | Pick<ServiceDesign, 'keys' | 'holders'> | readonly string[];
 
 export type Payload =
   | ServicePayload

@@ -24,7 +24,7 @@ export async function expandWithBuckets(
   for (const keys of candidates) {
     const designed = withDesign(checked, directDesign(written, keys));
     if (designed.kind === 'err') continue;
-    const { status } = await certifyKeys(written, role, keys, solver);
+    const { status } = await certifyKeys(written, role, { keys }, solver);
     if (status === 'certified') return designed.value;
   }
   return expandWithoutKeys(checked);

@@ -25,7 +25,7 @@ import { claimBuckets, claimGroups } from './buckets.ts';
 import { Proof, type StepCertificate, withoutChecks } from './proof.ts';
 import { claimReadsKeepState } from './reads.ts';
 import { certifyGroups } from './step.ts';
-import type { Witness } from './witness.ts';
+import type { Partition, Witness } from './witness.ts';
 
 /** Decides whether `after` implements the original by the design. */
 export async function certifyDesign(
@@ -63,8 +63,10 @@ export async function certifyDesign(
     }
   }
   // One group needs its keys too, because a move may give its buckets to several.
-  for (const [role, { keys }] of Object.entries(design)) {
-    if (keys !== null) others.push(certifyKeys(original.written, role, keys, solver, signal));
+  for (const [role, { keys, holders }] of Object.entries(design)) {
+    if (keys === null) continue;
+    const argument = { keys, ...(holders && { requests: { holders, filter: null } }) };
+    others.push(certifyKeys(original.written, role, argument, solver, signal));
   }
   return combined(await Promise.all([proof.discharge('design', solver, signal), ...others]));
 }
@@ -83,7 +85,7 @@ function findDifference(designed: Designed, after: Program): string | null {
 export function certifyKeys(
   written: Program,
   role: string,
-  keys: Keys,
+  { keys, requests }: Omit<Partition, 'kind'>,
   solver: Solver,
   signal?: AbortSignal,
 ): Promise<StepCertificate> {
@@ -94,7 +96,7 @@ export function certifyKeys(
     return { ...channel, route: route.length > 0 ? route : [int(0)] };
   });
   const after = changeRole({ ...before, channels }, role, (old) => ({ ...old, parts: int(2) }));
-  const argument = { kind: 'partition', keys } as const;
+  const argument = { kind: 'partition', keys, ...(requests && { requests }) } as const;
   const witness: Witness = { subject: role, roles: {}, argument };
   return certifyGroups({ before, after, witness }, solver, signal);
 }
