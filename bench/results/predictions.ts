@@ -14,15 +14,12 @@ import { compareWithExperts, type ExpertsRow, expertsCases } from './experts.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
-/** Other spellings of Paxos and Raft, and protocols that were written from their papers. */
+/** Other spellings of Paxos and Raft. */
 const otherPrograms: readonly string[] = [
   'test/cases/spelling/paxos-one-trim.ir',
   'test/cases/spelling/paxos-plain-commit.ir',
   'test/cases/spelling/textbook-paxos.ir',
   'test/cases/spelling/raft.ir',
-  'test/data/programs/drafts/viewstamped.ir',
-  'test/data/programs/drafts/craq.ir',
-  'test/data/programs/drafts/calvin.ir',
 ];
 
 export async function othersTable(): Promise<string> {

@@ -1,6 +1,7 @@
 /** The generated parts of the README and of `docs/results.md`. */
 
 import { readFileSync } from 'node:fs';
+import { draftsTable } from './drafts.ts';
 import { comparisonTable, experimentTable } from './experiments.ts';
 import { gainsTable, paxosSummary } from './gains.ts';
 import { matrixErrors, matrixTable } from './matrix.ts';
@@ -38,6 +39,7 @@ const tables: Readonly<Record<string, Section['compute']>> = {
   instances: () => experimentTable('instances', ['Keys', 'Seats per key', 'µs per call']),
   dfir: () => experimentTable('dfir', ['Program', 'Capacity on DFIR (95 % interval)']),
   experts: expertsTable,
+  drafts: draftsTable,
   others: othersTable,
   published: publishedTable,
   verification: () => experimentTable('verification', ['Protocol', 'Verdict', 'States']),
