@@ -16,6 +16,7 @@ function gainText(predicted: Cell | undefined): string {
 export function draftsTable(): string {
   const recorded = experimentsFile.read().filter(({ name }) => name === 'drafts');
   const [before, now] = [at(recorded, 0), at(recorded, recorded.length - 1)];
+  const gainsBefore = new Map(before.rows.map(({ Draft, Predicted }) => [Draft, Predicted]));
   const rows = now.rows.map(({ Draft, Machines, Predicted }) => {
     const ratios = seriesFile
       .read()
@@ -26,7 +27,7 @@ export function draftsTable(): string {
     const range = ratios.length > 1 ? ` (${min}–${max})` : '';
     return [
       `\`${Draft}\``,
-      gainText(before.rows.find((row) => row.Draft === Draft)?.Predicted),
+      gainText(gainsBefore.get(Draft)),
       gainText(Predicted),
       `${Machines}`,
       ratios.length === 0 ? '' : times(median(ratios)) + range,

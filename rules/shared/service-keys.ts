@@ -3,7 +3,7 @@
 import { componentOfRole } from '../../src/language/analysis/component.ts';
 import { requestPartitionings } from '../../src/language/analysis/partitioning/requests.ts';
 import { keyedPart } from '../../src/language/analysis/partitioning/uniform.ts';
-import { asSequential, type ServiceDesign, servicesOf } from '../../src/language/ir/design.ts';
+import { type ServiceDesign, servicesOf } from '../../src/language/ir/design.ts';
 import { type Keys, printKeys } from '../../src/language/ir/partition-key.ts';
 import type { Program } from '../../src/language/ir/program.ts';
 import { roleNamed } from '../../src/language/ir/schema.ts';
@@ -52,7 +52,7 @@ export type Keyed = Pick<ServiceDesign, 'keys' | 'holders'>;
 
 /** Returns the keys that leave only views without one. A bucket could not move a filter's table. */
 function keysOfRequests(written: Program, role: string) {
-  const found = requestPartitionings(keyedPart(componentOfRole(asSequential(written), role)));
+  const found = requestPartitionings(keyedPart(componentOfRole(written, role)));
   return found.flatMap(({ policy: keys, requests: { holders, filter } }) => {
     const isPlain = holders.every(({ id, key }) => typeof id === 'number' && key === undefined);
     return filter === null && isPlain ? [{ keys, holders }] : [];

@@ -29,7 +29,7 @@ import {
   WILDCARD,
 } from '../../../src/language/ir/expression.ts';
 import { variablesOfClause } from '../../../src/language/ir/names.ts';
-import { isExternal, visibleIn } from '../../../src/language/ir/schema.ts';
+import { visibleIn } from '../../../src/language/ir/schema.ts';
 import { clauseTerm, staticNames } from '../../../src/optimizer/rewrite/language.ts';
 import { drafterFor, type Proposal, type Site } from '../../../src/optimizer/rewrite/rule.ts';
 import { countersOf, numberColumn } from '../../shared/counters.ts';
@@ -50,10 +50,9 @@ export function* counterCuts(site: Site): Iterable<Proposal> {
     const sources = role.clauses.filter(
       (each) => isEventClause(each, events) && numberColumn(each, counter) >= 0,
     );
-    const isReply = ({ head }: Clause): boolean =>
-      program.channels.some(({ name, to }) => name === head.relation && isExternal(program, to));
-    const source = sources.find((each) => !isReply(each));
-    const proposal = source && cutBehind(site, counter, source);
+    const proposal = sources
+      .map((each) => cutBehind(site, counter, each))
+      .find((each) => each !== null);
     if (proposal) yield proposal;
   }
 }
@@ -73,7 +72,10 @@ function cutBehind(site: Site, counter: string, source: Clause): Proposal | null
   const isNumbered = (clause: Clause): boolean =>
     isView
       ? referencesOf(component, clause).includes(source.head.relation)
-      : numberColumn(clause, counter) >= 0;
+      : numberColumn(clause, counter) >= 0 &&
+        referencesOf(component, source).every((name) =>
+          referencesOf(component, clause).includes(name),
+        );
   const behind = connected(component, rest, rest.filter(isNumbered), front);
   // A tail without state is for `decouple/functional`.
   if (behind.every(({ kind }) => kind !== 'next')) return null;

@@ -2,7 +2,7 @@
 
 import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
-const program = ({ size = '', flags = '', also = '' }): string => `
+const program = (size: string): string => `
 role client external
 role front {
   add@s(c, id, k) :~ write(c, id, k), server(s)
@@ -22,13 +22,12 @@ role server${size} sequential {
   added@c(id) :~ add(c, id, _)
   sum@c(id, n) :~ get(c, id, k), total(k, n)
   sum@c(id, 0) :~ get(c, id, k), !total(k, _)
-  ${also}
 }
 channel write(c: client, id: int, k: int): client -> front
 channel read(c: client, id: int, k: int): client -> front
 channel add(c: client, id: int, k: int): front -> server
 channel get(c: client, id: int, k: int): front -> server
-channel added(id: int): server -> client ${flags}
+channel added(id: int): server -> client
 channel sum(id: int, n: int): server -> client
 workload {
   issue write(me, id, key) to front until added(id)
@@ -40,10 +39,6 @@ workload {
 `;
 
 export const examples: Examples = {
-  fires: [{ program: program({}), role: 'server' }],
-  rejects: [
-    { program: program({ also: 'init total(0, 0)' }), role: 'server', condition: 'keyed-inputs' },
-    { program: program({ flags: 'ordered' }), role: 'server', condition: 'keeps-order' },
-    { program: program({ size: '[2]' }), role: 'server', condition: 'one-receiver' },
-  ],
+  fires: [{ program: program(''), role: 'server' }],
+  rejects: [{ program: program('[2]'), role: 'server', condition: 'one-receiver' }],
 };

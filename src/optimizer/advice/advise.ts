@@ -22,8 +22,8 @@ import { leavesOfTree } from '../extract/cheapest-plan.ts';
 import type { Extracted } from '../extract/extract.ts';
 import { placeForest } from '../extract/place.ts';
 import type { Leaf } from '../extract/plan-table.ts';
-import { type Proposal, type Rule, replicates } from '../rewrite/rule.ts';
-import type { Cause } from './cause.ts';
+import { type Rule, replicates } from '../rewrite/rule.ts';
+import { type Cause, ruleFor } from './cause.ts';
 import { type Diagnosis, diagnose } from './diagnose.ts';
 import { alternativesOf, type Headroom, headroomOf, isPartitionable } from './headroom.ts';
 import { adviseReplication } from './replication.ts';
@@ -116,11 +116,6 @@ function obstacleOf({ checked, rules }: AdviceInput, cause: Cause): Obstacle {
   const place = locationOf(checked.source, span);
   const { line } = positionAt(place.index, place.span.start);
   return { rule, line, span: { start: span.start, end: span.end }, reason };
-}
-
-/** Returns the name of the rule that stands for a kind of proposal, or the kind if `--rules` left it out. */
-function ruleFor(kind: Proposal['kind'], rules: readonly Rule[]): string {
-  return rules.find((each) => each.kind === 'refinement' && each.standsFor === kind)?.name ?? kind;
 }
 
 /** Returns the fields that every blocked rewrite has. */

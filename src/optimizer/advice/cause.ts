@@ -10,7 +10,7 @@ import type { Checked } from '../../language/syntax/load.ts';
 import { flagNames } from '../../language/syntax/parse/parser.ts';
 import type { Obligation } from '../../proof/smt/obligation.ts';
 import { rateOf } from '../extract/measured-facts.ts';
-import type { Proposal } from '../rewrite/rule.ts';
+import type { Proposal, Rule } from '../rewrite/rule.ts';
 import type { Edit } from './edits.ts';
 
 /** The clauses of one process of a plan, as the user wrote them. */
@@ -74,4 +74,9 @@ const wordsOf = memoized(
 export function usesSourceNames(message: string, source: { readonly text: string }): boolean {
   const names = [...message.matchAll(/`(\w+)`/g)].map(([, name = '']) => name);
   return !/\b[A-Za-z_]\w*\.\d/.test(message) && names.every((name) => wordsOf(source).has(name));
+}
+
+/** Returns the name of the rule that stands for a kind of proposal, or the kind if `--rules` left it out. */
+export function ruleFor(kind: Proposal['kind'], rules: readonly Rule[]): string {
+  return rules.find((each) => each.kind === 'refinement' && each.standsFor === kind)?.name ?? kind;
 }

@@ -19,7 +19,7 @@ import type { LoadProfile } from '../../language/plan/load-profile.ts';
 import type { Checked, Designed } from '../../language/syntax/load.ts';
 import type { Leaf } from '../extract/plan-table.ts';
 import type { Rule } from '../rewrite/rule.ts';
-import { busyNames, type Cause, type Subject, spanIn, usesSourceNames } from './cause.ts';
+import { busyNames, type Cause, ruleFor, type Subject, spanIn, usesSourceNames } from './cause.ts';
 import { delayEdit, flagEdit, flagWord } from './edits.ts';
 import { keyConflicts } from './key-conflicts.ts';
 import { logHint } from './log-hint.ts';
@@ -220,7 +220,7 @@ const flagReasons: Readonly<Record<BlockingFlag['flag'], string>> = {
 /** Returns the guarantees of channels that made the search reject a rewrite of the role. */
 export function blockingFlags(
   checked: Checked,
-  declined: readonly RejectedRewrite[],
+  declined: readonly Pick<RejectedRewrite, 'rule' | 'at' | 'blockedBy'>[],
   role: string,
 ): readonly { readonly channel: string; readonly cause: Cause }[] {
   const byEdit = new Map<string, { channel: string; cause: Cause }>();
@@ -236,9 +236,21 @@ export function blockingFlags(
   return [...byEdit.values()];
 }
 
-function flagCauses({ checked, declined }: DiagnosisInput, subject: Subject, { view }: Leaf) {
+/** A rejection names only its first condition, so the ordered channels are added to those that it blames. */
+function flagCauses(
+  { checked, declined, rules }: DiagnosisInput,
+  subject: Subject,
+  { view }: Leaf,
+) {
   const used = new Set(view.component.clauses.flatMap((c) => [c.head.relation, ...readsOf(c)]));
-  return blockingFlags(checked, declined, view.component.role)
+  const { role } = view.component;
+  const rule = ruleFor('partition', rules);
+  const ordered = view.channels
+    .filter(({ flags }) => flags.ordered)
+    .map(
+      ({ name }) => ({ rule, at: role, blockedBy: { channel: name, flag: 'ordered' } }) as const,
+    );
+  return blockingFlags(checked, [...declined, ...ordered], role)
     .filter(({ channel }) => used.has(channel))
     .map(({ channel, cause }) => ({ cause, isBusy: busyNames(subject).has(channel) }));
 }

@@ -1,14 +1,11 @@
 /** Completes a rule's argument to a witness, by adding which roles replace which. */
 
 import { at } from '../../base/assert.ts';
-import { componentOfRole } from '../../language/analysis/component.ts';
-import { numbersFrom } from '../../language/analysis/partitioning/copies.ts';
 import type { Program } from '../../language/ir/program.ts';
 import type { Requests } from '../../language/ir/requests.ts';
-import { roleNamed } from '../../language/ir/schema.ts';
 import type { PlacedForward } from '../../language/plan/placement.ts';
 import type { Argument, Witness } from '../../proof/certify/witness.ts';
-import { inferredAbout } from '../rewrite/inferred.ts';
+import { inferredAbout, inRolesOf } from '../rewrite/inferred.ts';
 import type { PassStep } from '../rewrite/normalize.ts';
 import type { Application } from '../rewrite/saturate.ts';
 
@@ -50,18 +47,6 @@ export function refinementWitness(
     ...(inferred && { inferred }),
     ...(match.site.routeClients === true ? { routeClients: true } : {}),
   };
-}
-
-/** A rule follows numbers through the other roles as they were written, but earlier steps may have cut those. */
-function inRolesOf(program: Program, subject: string, argument: Argument): Argument {
-  if (argument.kind !== 'numbered') return argument;
-  const others = program.roles.filter(({ name }) => name !== subject);
-  const sent = roleNamed(program, subject)?.clauses.map(({ head }) => head.relation) ?? [];
-  const sources = argument.elsewhere.filter(
-    ({ role, name }) => role === null && sent.includes(name),
-  );
-  const components = others.map(({ name }) => componentOfRole(program, name));
-  return { ...argument, elsewhere: numbersFrom(components, sources) };
 }
 
 /** A rule knows a relayed input by its old name, but the text reads the relay's output. */

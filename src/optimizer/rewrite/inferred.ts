@@ -1,13 +1,15 @@
-/** Lists the inferred dependencies that a partitioning may rely on, for its witness. */
+/** Completes a witness with what the analyses infer about the whole program before the step. */
 
 import { defined } from '../../base/assert.ts';
+import { componentOfRole } from '../../language/analysis/component.ts';
 import { columnsOf } from '../../language/analysis/dependencies/congruence.ts';
 import { equationsOf, inferDependencies } from '../../language/analysis/dependencies/inference.ts';
+import { numbersFrom } from '../../language/analysis/partitioning/copies.ts';
 import { expressionOf } from '../../language/analysis/partitioning/key-functions.ts';
 import { readsOf } from '../../language/ir/clause.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
 import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
-import type { ColumnEquation, Inferred } from '../../proof/certify/witness.ts';
+import type { Argument, ColumnEquation, Inferred } from '../../proof/certify/witness.ts';
 
 /**
  * Returns the dependencies of the names that a role reads, and the equations of all facts that
@@ -53,4 +55,16 @@ export function inferredAbout(program: Program, name: string): Inferred | null {
 /** Checks whether a symbol is the function of a declared key. A table's key names its role too. */
 function isChannelKey(symbol: string): boolean {
   return /^key:[^/]*$/.test(symbol);
+}
+
+/** A rule follows numbers through the other roles as they were written, but earlier steps may have cut those. */
+export function inRolesOf(program: Program, subject: string, argument: Argument): Argument {
+  if (argument.kind !== 'numbered') return argument;
+  const others = program.roles.filter(({ name }) => name !== subject);
+  const sent = roleNamed(program, subject)?.clauses.map(({ head }) => head.relation) ?? [];
+  const sources = argument.elsewhere.filter(
+    ({ role, name }) => role === null && sent.includes(name),
+  );
+  const components = others.map(({ name }) => componentOfRole(program, name));
+  return { ...argument, elsewhere: numbersFrom(components, sources) };
 }

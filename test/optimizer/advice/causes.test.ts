@@ -1,15 +1,13 @@
 /** The causes that are found in the source text. */
 
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { at } from '../../../src/base/assert.ts';
 import { measureWorkload } from '../../../src/engine/sim/profile/measure-workload.ts';
 import { load } from '../../../src/index.ts';
 import { componentOfRole } from '../../../src/language/analysis/component.ts';
 import type { Cause, Subject } from '../../../src/optimizer/advice/cause.ts';
 import { keyConflicts } from '../../../src/optimizer/advice/key-conflicts.ts';
 import { splitCauses } from '../../../src/optimizer/advice/shared-names.ts';
-import { root } from '../../support/files.ts';
 import { store, twoServices } from './programs.ts';
 import { planOf } from './support.ts';
 
@@ -39,7 +37,7 @@ test.for([
   ],
   [
     'relation next(n: int)  init next(0)  next(n + 1) :+ next(n), put(_, _, _)  next(n) :+ next(n), !put(_, _, _)',
-    'next(n + 1): `next` puts all commands in one order',
+    'next(n + 1): could not show that commands are independent: each fact of `next` follows',
   ],
   [
     'relation size(n: int)  size(count<k, x>) :- cell(k, x)',
@@ -47,15 +45,15 @@ test.for([
   ],
   [
     'relation lower(k: int)  lower(k) :- put(_, _, k), cell(j, _), j < k',
-    'cell(j, _): `put` and `cell` meet here without a common key',
+    'cell(j, _): could not show that `put` and `cell` have a common key here',
   ],
   [
     'relation last(c: client)  last(c) :- put(c, _, _)  persist last',
-    'last(c): other clauses partition `put` by `k`, but `put` and `last` meet here',
+    'last(c): could not show that `put` and `last` share a key here; other clauses partition `put` by `k`',
   ],
   [
     'relation old(k: int)  old(k) :- put(_, _, k)  persist old(k) until put(_, _, j), j > k',
-    'put(_, _, j): `old` and `put` meet here without a common key',
+    'put(_, _, j): could not show that `old` and `put` have a common key here',
   ],
 ] as const)('the cause in `%s`', async ([clauses, expected]) => {
   const [first] = await conflicts(clauses);
@@ -96,13 +94,63 @@ test('the link between two halves is named, and so is the lack of a second half'
   ]);
 });
 
-test('a role with sessions is explained by its own text, not by the expansion', async () => {
-  const text = readFileSync(join(root, 'test/cases/services/accounts.ir'), 'utf8');
-  const { blocked } = await planOf(text, { routeClients: true });
-  expect(blocked.map(({ span, reason }) => [text.slice(span.start, span.end), reason])).toEqual([
-    [
-      'deposit',
-      '`deposit` is `once`, so only groups can partition the role; without buckets, those need a log',
-    ],
+test('a clause that only keeps a fact is no chain of commands', async () => {
+  const kept = 'relation open(t: int)  open(k + 1) :- put(_, _, k)  open(t) :+ open(t), cell(_, _)';
+  expect((await conflicts(kept)).join()).not.toContain('follows from');
+});
+
+test('a resend timer is no obstacle, and all real ones are listed at once', async () => {
+  const text = store({
+    put: 'ordered',
+    clauses: `timer resend every 5  timer sweep every 9
+      relation size(n: int)
+      size(count<k>) :- cell(k, _)
+      done@c(n) :~ put(c, _, _), size(n), n < 0
+      held@f(k) :~ resend(), cell(k, _), k < 0, front(f)
+      cell(k, 0) :+ sweep(), cell(k, _)`,
+    rest: 'channel held(k: int): server -> front',
+  });
+  const { reason, further = [] } = at((await planOf(text)).blocked, 0);
+  expect([reason, ...further.map((each) => each.reason)]).toEqual([
+    expect.stringContaining('`size` aggregates'),
+    expect.stringContaining('the timer `sweep` changes `cell`'),
+    expect.stringContaining('`put` must keep its order'),
   ]);
+});
+
+const ordering = (use: string): string => `
+role client external
+role leader {
+  relation next(s: int)
+  init next(0)
+  ranked(c, id, x, index<c, id, x>) :- order(c, id, x)${use}
+  taken(count<c, id, x>) :- order(c, id, x)
+  next(s + n) :+ next(s), taken(n)
+  next(s) :+ next(s), !taken(_)
+  durable relation slot(s: int, c: client, id: int, x: string)
+  slot(s + i, c, id, x) :+ ranked(c, id, x, i), next(s)
+  slot(s, c, id, x) :+ slot(s, c, id, x), !stored(s)
+  store@f(s, x) :~ stable slot(s, _, _, x), follower(f)
+  done@c(id) :~ stored(s), slot(s, c, id, _)
+}
+role follower[3] {
+  stored@l(s) :~ store(s, _), leader(l)
+}
+channel order(c: client, id: int, x: string): client -> leader
+channel store(s: int, x: string): leader -> follower
+channel stored(s: int): follower -> leader
+channel done(id: int): leader -> client
+workload {
+  issue order(me, id, bytes(16)) to leader until done(id)
+  clients 8
+}
+`;
+
+test('a role that only orders opaque commands is told how to become a log', async () => {
+  const { suggestion, further = [] } = at((await planOf(ordering(''))).blocked, 0);
+  expect(suggestion).toContain('Declare its protocol as a `log`');
+  expect(further.map(({ reason }) => reason)).toContain(
+    'could not show that the work behind the counter can move: `slot` is on disk',
+  );
+  expect(at((await planOf(ordering(', size(x) > 0'))).blocked, 0).suggestion).toBeUndefined();
 });

@@ -5,7 +5,7 @@ import { defined } from '../../../src/base/assert.ts';
 import { readPlan, writePlan } from '../../../src/index.ts';
 import { applyReplacements } from '../../../src/language/plan/changes.ts';
 import { soak } from '../../support/tiers.ts';
-import { broadcast, needsOrder, store, twoServices } from './programs.ts';
+import { broadcast, needsOrder, needsResends, store, twoServices } from './programs.ts';
 import { planOf } from './support.ts';
 
 /** Follows the suggestion that begins with `start`, and returns the text under its carets. */
@@ -74,7 +74,7 @@ test.for([
     start: 'Replace `sweep()` by `after 500 since cell(k, _)`, and remove the timer.',
     text: store({
       clauses: 'timer sweep every 500\n  held@f(k) :~ sweep(), cell(k, _), front(f)',
-      rest: 'channel held(k: int): server -> front',
+      rest: 'channel held(k: int): server -> front reliable',
     }),
     marked: 'sweep()',
   },
@@ -89,6 +89,12 @@ test('an edit that breaks an invariant in a simulation is not suggested', soak, 
   expect(blocked).toMatchObject([{ role: 'server', basis: 'bound' }]);
   expect(blocked[0]?.reason).toContain('a simulated run violates the invariant `inOrder`');
   expect(blocked[0]?.suggestion).toBeUndefined();
+});
+
+test('an edit that leaves a command unanswered under loss is not suggested', soak, async () => {
+  const { blocked } = await planOf(needsResends);
+  expect(blocked.filter(({ edits }) => edits !== undefined)).toEqual([]);
+  expect(blocked[0]?.reason).toContain('a simulated run violates liveness');
 });
 
 test('a flag that does not limit the bottleneck gets no advice', soak, async () => {

@@ -121,3 +121,35 @@ workload {
   keys 8
 }
 `;
+
+/** A server that must resend until it gets through. Its timer also sends a reliable message. */
+export const needsResends = `function work(x: int): int extern cost 40
+
+role client external
+role front {
+  put@s(c, id) :~ write(c, id), server(s)
+  noted@s(c, id) :~ note(c, id), server(s)
+}
+role server {
+  timer resend every 50
+
+  open(c, id, work(id)) :- put(c, id), !seen(c, id)
+  seen(c, id) :+ put(c, id)
+  persist seen
+  open(c, id, x) :+ open(c, id, x), !noted(c, id)
+  note@f(c, id) :~ resend(), open(c, id, _), front(f)
+  done@c(id) :~ noted(c, id), open(c, id, _)
+}
+
+channel write(c: client, id: int): client -> front
+channel put(c: client, id: int): front -> server
+channel note(c: client, id: int): server -> front reliable
+channel noted(c: client, id: int): front -> server
+channel done(id: int): server -> client reliable
+
+workload {
+  issue write(me, id) to front until done(id)
+  clients 8
+  retry 500
+}
+`;

@@ -11,7 +11,8 @@ import { soak } from '../../support/tiers.ts';
 import type { SingleStep } from './support/single-steps.ts';
 import { certify, ruleNamed, stepsOf } from './support/steps.ts';
 
-const solver = createSolver({ workersMax: 1 });
+// A false claim with quantifiers uses up the whole budget. The true ones need a small part of it.
+const solver = createSolver({ workersMax: 1, rlimit: 200_000 });
 afterAll(() => solver.dispose());
 
 async function exampleStep(name: string, example: number, index = 0): Promise<SingleStep> {

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { root } from '../../support/files.ts';
 import { asymmetricPartitionedMutants } from './asymmetric-partitioned.ts';
 import type { ConditionMutant } from './condition-mutant.ts';
+import { idiomMutants } from './idioms.ts';
 import { partialPartitioningMutants } from './partial-partitioning.ts';
 import { partitioningMutants } from './partitioning.ts';
 import { logGaps, noteCounts } from './readers.ts';
@@ -348,5 +349,6 @@ channel gap(x: int): server -> client
   ...stateMachineMutants,
   ...asymmetricPartitionedMutants,
   ...partitioningMutants,
+  ...idiomMutants,
   ...partialPartitioningMutants,
 ];

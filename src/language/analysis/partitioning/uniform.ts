@@ -49,7 +49,7 @@ export function timerObstacle(component: Component, timer: string): Reason | nul
 }
 
 /** Returns the uniform timers and relations of a component. */
-export const uniformNames: (component: Component) => ReadonlySet<string> = memoized((component) => {
+const uniformNames: (component: Component) => ReadonlySet<string> = memoized((component) => {
   const { role, clauses } = component;
   const { inputs, references } = interfaceOf(component);
   const reads = clauses.flatMap((clause) => readsOf(component, clause));
