@@ -30,6 +30,11 @@ function alone(command: ClientCommand): CommandSet {
 
 /** The summaries of the steps that each pass takes on its examples, in order. */
 const summaries: Readonly<Record<string, readonly string[]>> = {
+  'normalize/carry-key': [
+    'carries `id` beside the numbers of `clock`, in `prepared`, `prepare`',
+    'sends `numbered` once `clock` is on disk, so that no crash repeats a number',
+    'carries `id` beside the numbers of `clock`, in `prepared`, `prepare`',
+  ],
   'replicate/lattice': ['keeps 2 replicas of `best`, which gossip deltas after 10 ms'],
   'normalize/slow-path': Array(3).fill(
     'handles `put` at once unless it changes `terms`, and otherwise raises that first',
@@ -45,6 +50,7 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       '`value` would aggregate the facts of all replicas; aggregate into a relation, and send that',
     unwatched: 'the invariant `read` refers to `best`',
   },
+  'normalize/carry-key': { certificate: 'not proved: `clock` passes each number that it hands out' },
   'normalize/slow-path': {
     certificate: 'a `put` message that waits on disk may be handled twice after a crash',
   },
@@ -60,7 +66,8 @@ for (const rule of passes) {
       const base = load(program);
       const normalized = await rewritten(base, rule);
       found.push(...normalized.steps.map((each) => each.summary));
-      expect(new Set(normalized.steps.map((each) => each.at))).toEqual(new Set([role]));
+      // Earlier steps may prepare other roles.
+      expect(normalized.steps.at(-1)?.at).toBe(role);
       expect(planProblems(base, load(printProgram(normalized.program)))).toEqual([]);
     }
     expect(found).toEqual(summaries[rule.name]);

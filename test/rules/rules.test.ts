@@ -55,7 +55,9 @@ test('every citation of a rule is listed in rules/citations.md', () => {
   for (const { name, cites } of [...rules, ...serviceRules]) {
     for (const number of cites) expect(listed, name).toContain(`\n${number}. `);
   }
-  expect(refinements.filter((rule) => rule.cites.length === 0)).toEqual([]);
+  // The rules for idioms are our own, so `--rules published` leaves them out.
+  const unpublished = refinements.filter((rule) => rule.cites.length === 0);
+  expect(unpublished).toEqual(refinements.filter((rule) => rule.seesThrough !== undefined));
 });
 
 /**
@@ -76,7 +78,13 @@ const expectedSummaries: Readonly<Record<string, readonly string[]>> = {
     'sends `alarm` in batches from processes partitioned by report(k), seen(k), and broadcasts `raise` in barrier rounds',
     'sends `alarm` in batches from processes partitioned by report(k), seen(k), and broadcasts `raise` in barrier rounds',
   ],
-  'partition/co-hashing': ['partitions its facts by cell(k), put(k), get(k)'],
+  'decouple/counter': Array(2).fill(
+    'leaves the counter `next` alone, and sends `copy`, `added` from another process',
+  ),
+  'partition/co-hashing': Array(2).fill('partitions its facts by cell(k), put(k), get(k)'),
+  'partition/requests': [
+    'partitions its facts by add(k), fresh(k), total(k), get(k); each partition has its own `lastId`',
+  ],
   'partition/dependencies': [
     'partitions its facts by ask(k), cell(k), put(hash(x))',
     'partitions its facts by ask(k), cell(k), put(x / 10)',
@@ -143,8 +151,17 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
     'news-of-one-key':
       '`server.1` may derive deltas for several keys in a tick without a keyed input',
   },
+  'decouple/counter': {
+    'by-number': 'facts with different numbers meet behind the counter',
+    'numbers-come-back': '`ask` may have a number that is still on its way',
+    'nothing-on-disk': '`open` is on disk',
+    'may-be-lost': '`added` is reliable, but a crash could lose its messages',
+  },
+  'partition/requests': {
+    'one-receiver': 'a retry of `add` may reach the filter of another member',
+  },
   'partition/co-hashing': {
-    'keyed-inputs': 'a firing of the timer `beat` has no key: every partition would need it',
+    'keyed-inputs': 'the timer `beat` changes `cell` for all keys at once',
     'keeps-order': noOrder('put'),
     'messages-carry-key':
       'two partitions may each send the same `answer`, because it does not carry the key',
@@ -152,7 +169,7 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
       'the facts of each derivation by server.4 are on one partition: refuted; get(client0, 0); cell(1, 0); answer(0, 0); partition of get = partition0; partition of cell = partition1',
   },
   'partition/dependencies': {
-    'keyed-inputs': 'a firing of the timer `beat` has no key: every partition would need it',
+    'keyed-inputs': 'the timer `beat` changes `cell` for all keys at once',
     'keeps-order': noOrder('put'),
     'messages-carry-key':
       'two partitions may each send the same `answer`, because it does not carry the key',

@@ -131,5 +131,6 @@ export const decoupleCounter: RefinementRule = refinement({
     );
     return { kind: 'numbered', counter: counter.name, keys: policyOf(match) ?? {}, elsewhere };
   },
+  // `keeps-order` is shared with `decouple/functional`, and tested there.
   examples,
 });

@@ -96,6 +96,6 @@ export const partitionRequests: RefinementRule = refinement({
     keys: match.proposal.kind === 'partition' ? match.proposal.policy : {},
     requests: requestsOf(match),
   }),
-  // The conditions that are shared with `partition/co-hashing` are tested there.
+  // `keyed-inputs`, `keeps-order` and `own-messages-stay` are tested with `partition/co-hashing`.
   examples,
 });
