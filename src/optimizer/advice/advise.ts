@@ -51,10 +51,11 @@ export async function advise(input: AdviceInput): Promise<Advice> {
   const none = { blocked: [], diagnoses: [] };
   const { extracted, signal } = input;
   const { table, forest } = extracted;
+  const { declined, trace } = input.document;
   const diagnosisOf = memoized((leaf: Leaf) =>
     input.scalable.has(leaf.view.component.role)
       ? null
-      : diagnose({ ...input, declined: input.document.declined }, leaf),
+      : diagnose({ ...input, declined, applied: trace.map(({ rule }) => rule) }, leaf),
   );
   const { roles } = lowerPlacement(table.searched.base, placeForest(table, forest).placement);
   const diagnoses: RoleDiagnosis[] = [];

@@ -7,12 +7,17 @@
 
 import { defined } from '../../base/assert.ts';
 import { sortedBy, sortedStrings } from '../../base/order.ts';
-import type { BlockingFlag, RejectedRewrite } from '../../base/search-record.ts';
+import {
+  type BlockingFlag,
+  CERTIFICATE_CONDITION,
+  type RejectedRewrite,
+} from '../../base/search-record.ts';
 import type { Span } from '../../base/source.ts';
 import { persistenceOf } from '../../language/analysis/clause-shape.ts';
 import { derivations, interfaceOf, readersOf } from '../../language/analysis/component.ts';
 import { timerObstacle } from '../../language/analysis/partitioning/uniform.ts';
 import { atomsOf, type Clause, readsOf } from '../../language/ir/clause.ts';
+import { affectedBy } from '../../language/ir/events.ts';
 import type { Role } from '../../language/ir/program.ts';
 import { isExternal, onceChannels, roleNamed } from '../../language/ir/schema.ts';
 import type { LoadProfile } from '../../language/plan/load-profile.ts';
@@ -31,6 +36,8 @@ export interface DiagnosisInput {
   readonly declined: readonly RejectedRewrite[];
   readonly routeClients: boolean;
   readonly rules: readonly Rule[];
+  /** The rules that the plan uses. */
+  readonly applied: readonly string[];
 }
 
 export interface Diagnosis {
@@ -147,7 +154,10 @@ function partitionCauses(input: DiagnosisInput, subject: Subject, leaf: Leaf): r
 }
 
 /** Says why a rule for an idiom does not apply, although the role has that idiom. */
-function idiomRefusals({ checked, declined, rules }: DiagnosisInput, role: Role): readonly Cause[] {
+function idiomRefusals(
+  { checked, declined, rules, applied }: DiagnosisInput,
+  role: Role,
+): readonly Cause[] {
   return rules.flatMap((each) => {
     const { name: rule } = each;
     const idiom = each.kind === 'equation' ? undefined : each.seesThrough;
@@ -155,10 +165,11 @@ function idiomRefusals({ checked, declined, rules }: DiagnosisInput, role: Role)
       (found) =>
         found.rule === rule && found.at === role.name && found.condition !== 'keyed-inputs',
     );
-    if (idiom === undefined || refusal === undefined) return [];
-    const why = usesSourceNames(refusal.reason, checked.source)
-      ? refusal.reason
-      : '`trace --declined` says why';
+    if (idiom === undefined || refusal === undefined || applied.includes(rule)) return [];
+    const isPlain =
+      refusal.condition !== CERTIFICATE_CONDITION &&
+      usesSourceNames(refusal.reason, checked.source);
+    const why = isPlain ? refusal.reason : 'its proof failed, and `trace --declined` says where';
     const reason = `could not show that ${idiom}: ${why}`;
     return [{ rule, span: spanOfReason(checked, role, why), reason }];
   });
@@ -171,6 +182,10 @@ function timerCauses(subject: Subject): readonly Cause[] {
       .flatMap((clause) => persistenceOf(clause)?.relation ?? [])
       .filter((name) => busyNames(subject).has(name)),
   );
+  const resends = (timer: string): boolean =>
+    component.program.channels.some(
+      ({ name, flags }) => flags.lossy && affectedBy(component.role, timer).has(name),
+    );
   return component.role.timers.flatMap(({ name }) => {
     const [clause] = readersOf(component).get(name) ?? [];
     const obstacle = timerObstacle(component, name);
@@ -180,7 +195,8 @@ function timerCauses(subject: Subject): readonly Cause[] {
       prevents: 'partition',
       span: spanIn(subject, clause, firing),
       reason: `${obstacle.text}, but partitions have no common clock`,
-      edit: delayEdit(component.role.name, name, kept),
+      // A delay fires once, so it cannot make up for a second loss.
+      ...(!resends(name) && { edit: delayEdit(component.role.name, name, kept) }),
     };
   });
 }

@@ -14,7 +14,14 @@ import { inboundChannels } from '../../language/ir/schema.ts';
 import { implies, or } from '../smt/build.ts';
 import { everything, type Share } from './compare.ts';
 import { someInteger } from './logic.ts';
-import { keysOf, type Process, product, type RelatedTicks, shareBy } from './product.ts';
+import {
+  keysOf,
+  type Process,
+  product,
+  type RelatedTicks,
+  relatedTicks,
+  shareBy,
+} from './product.ts';
 import { demand } from './proof.ts';
 import { RequestArgument } from './requests.ts';
 import { type Accounted, imagesOf, oldChannel, type Step, subjectOf } from './rewrite.ts';
@@ -45,7 +52,14 @@ export function partition(step: Step, { keys, requests }: Partition): Accounted 
     (isDerivedAnew(name) && isRead(role, name) ? everything : null);
   const process: Process = { role: image, share, unfolded, ...(named && { unshared: named }) };
   const related = product(step, role, [process]);
-  named?.claim(related);
+  if (named !== undefined) {
+    // The solver finds the row that a request writes only if no view hides the way there.
+    const views = role.relations
+      .map(({ name }) => name)
+      .filter((name) => isDerivedAnew(name) && scope.isView(name));
+    const inlined = views.filter((name) => !requests?.filter?.arrivals.includes(name));
+    named.claim(relatedTicks(step, role, [{ ...process, unfolded: inlined }]));
+  }
   if (role.sequential) losesNoFault(related);
   return { roles: [role.name], channels: [], partitioned: image.name };
 }

@@ -16,7 +16,12 @@ import {
   plainArguments,
   presentAtoms,
 } from '../../language/ir/clause.ts';
-import { type Keys, type KeyTerm, keyColumn } from '../../language/ir/partition-key.ts';
+import {
+  columnsOfKey,
+  type Keys,
+  type KeyTerm,
+  keyColumn,
+} from '../../language/ir/partition-key.ts';
 import type { Role } from '../../language/ir/program.ts';
 import type { DuplicateFilter, Requests } from '../../language/ir/requests.ts';
 import {
@@ -31,7 +36,7 @@ import * as smt from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import { intSort, type Sort } from '../smt/sort.ts';
 import { columnFunction, type Source } from './clause.ts';
-import type { PerPartition, Share } from './compare.ts';
+import { PARTITION, type PerPartition, type Share } from './compare.ts';
 import { always, derivesOnly } from './inferred.ts';
 import {
   all,
@@ -167,6 +172,7 @@ export class RequestArgument implements Unshared {
     this.#checkTables(related, filter);
     this.#claimArrived(filter);
     for (const name of filter.tables) this.#claimTable(related, name);
+    this.#claimLatest(related, filter);
     proof.assume(
       `clients await each answer, so a request first reaches \`${member}\` before their later ones`,
     );
@@ -264,9 +270,9 @@ export class RequestArgument implements Unshared {
     return request.map(({ sort }) => sort);
   }
 
-  #filtered(original: Tick, filter: DuplicateFilter): readonly Statement[] {
-    const sorts = this.#requestSorts(original, filter.latest);
-    const arrives: FactSet = (request) =>
+  /** Returns the requests that reach the filter in a tick. */
+  #arrivals(original: Tick, filter: DuplicateFilter): FactSet {
+    return (request) =>
       smt.or(
         filter.arrivals.map((name) =>
           some(original.sorts(name), (fact) =>
@@ -277,6 +283,11 @@ export class RequestArgument implements Unshared {
           ),
         ),
       );
+  }
+
+  #filtered(original: Tick, filter: DuplicateFilter): readonly Statement[] {
+    const sorts = this.#requestSorts(original, filter.latest);
+    const arrives = this.#arrivals(original, filter);
     const records = all(sorts, (request) => {
       const [client, id] = [at(request, 0), at(request, 1)];
       const [earlier, later] = [BEFORE.latestOf(client), AFTER.latestOf(client)];
@@ -304,7 +315,8 @@ export class RequestArgument implements Unshared {
       // Only `:+` clauses derive a table, so its facts were on disk when the tick began.
       const onDisk = original.read({ ...source, kind: 'stable' });
       return [
-        ...this.#invariants(original, name, table, BEFORE),
+        this.#agrees(original, name, table, BEFORE),
+        ...(name === filter.latest ? [this.#coversArrived(original, name, table)] : []),
         {
           text: `\`${name}\` is stable`,
           formula: isSameSet(original.sorts(name), onDisk, table.original),
@@ -331,7 +343,7 @@ export class RequestArgument implements Unshared {
   }
 
   /** The simulation relation for one table. */
-  #invariants(tick: Tick, name: string, table: Table, record: Record): readonly Statement[] {
+  #agrees(tick: Tick, name: string, table: Table, record: Record): Statement {
     const [sorts, requestIn] = [tick.sorts(name), this.#requestIn(tick, name)];
     const agrees = allIntegers((partition) =>
       all(sorts, (row) => {
@@ -348,28 +360,35 @@ export class RequestArgument implements Unshared {
         ]);
       }),
     );
-    const statements = [{ text: `\`${name}\` has the same latest requests`, formula: agrees }];
-    if (name !== this.#requests.filter?.latest) return statements;
-    const covers = (rows: FactSet, request: Request): Formula =>
-      some(sorts, (row) => {
-        const [client, id] = requestIn(row) as [Term, Term];
-        return smt.and([
-          rows(row),
-          smt.equal(client, at(request, 0)),
-          smt.atMost(at(request, 1), id),
-        ]);
-      });
-    const coversAll = (where: string, rows: (request: Request) => FactSet): Statement => ({
-      text: `\`${name}\` covers every request ${where}`,
-      formula: all(this.#requestSorts(tick, name), (request) =>
-        smt.implies(record.hasArrived(request), covers(rows(request), request)),
-      ),
+    return { text: `\`${name}\` has the same latest requests`, formula: agrees };
+  }
+
+  /** Returns the rows that name this request, or a later one of its client. */
+  #covering(tick: Tick, name: string, rows: FactSet, request: Request): FactSet {
+    return (row) => {
+      const [client, id] = this.#requestIn(tick, name)(row) as [Term, Term];
+      const isAsLate = [smt.equal(client, at(request, 0)), smt.atMost(at(request, 1), id)];
+      return smt.and([rows(row), ...isAsLate]);
+    };
+  }
+
+  /**
+   * A table is finite, so each client has a latest row in it. A row for each request would send the
+   * solver from one row to the next forever.
+   */
+  #coversArrived(tick: Tick, name: string, table: Table): Statement {
+    const latestRow = (place: string, args: Fact): Fact =>
+      tick.sorts(name).map((sort, column) => uninterpreted(`${place} ${column}`, args, sort));
+    const formula = all(this.#requestSorts(tick, name), (request) => {
+      const [client, home] = [at(request, 0), homeOf(request)];
+      const covering = (rows: FactSet): FactSet => this.#covering(tick, name, rows, request);
+      const isCovered = [
+        covering(table.original)(latestRow('latest row', [client])),
+        covering(table.partitions(home))(latestRow('latest own row', [home, client])),
+      ];
+      return smt.implies(BEFORE.hasArrived(request), smt.and(isCovered));
     });
-    return [
-      ...statements,
-      coversAll('in the original', () => table.original),
-      coversAll('at its home', (request) => table.partitions(homeOf(request))),
-    ];
+    return { text: `\`${name}\` covers every request that has arrived`, formula };
   }
 
   /** No view is defined here, because its hypothesis would then imply its own goal. */
@@ -390,9 +409,60 @@ export class RequestArgument implements Unshared {
       original: kept(original),
       partitions: (partition) => kept(at(ticks, 0)(partition)),
     };
-    for (const { text: title, formula: goal } of this.#invariants(original, name, next, AFTER)) {
-      this.#step.proof.claim({ lemma: 'requests', title, goal, given });
+    const { text: title, formula: goal } = this.#agrees(original, name, next, AFTER);
+    this.#step.proof.claim({ lemma: 'requests', title, goal, given });
+  }
+
+  /** These claims preserve `#coversArrived`. A new request is the latest, so its home gets its row too. */
+  #claimLatest({ original, ticks }: RelatedTicks, filter: DuplicateFilter): void {
+    const { before, proof } = this.#step;
+    const name = filter.latest;
+    const { client, id } = defined(
+      this.#requests.holders.find((each) => each.name === name),
+      'a holder',
+    );
+    const naming = [client, ...columnsOfKey(id)];
+    // A quantifier of their own lets each case of a clause solve for the other columns.
+    const isCovered = (tick: Tick, rows: FactSet, request: Request): Formula => {
+      const sorts = tick.sorts(name);
+      const withAnyValues: FactSet = (row) =>
+        some(sorts, (any) => rows(any.map((term, i) => (naming.includes(i) ? at(row, i) : term))));
+      return some(sorts, this.#covering(tick, name, withAnyValues, request));
+    };
+    const kept = (tick: Tick): FactSet => union(tick.derivations('next', name));
+    for (const tick of [original, at(ticks, 0)(PARTITION)]) {
+      const goal = all(tick.sorts(name), (row) =>
+        smt.implies(
+          tick.facts(name)(row),
+          isCovered(tick, kept(tick), this.#requestIn(tick, name)(row)),
+        ),
+      );
+      proof.claim({
+        lemma: 'requests',
+        title: `\`${name}\` forgets a request only for a later one`,
+        goal,
+      });
     }
+    const goal = all(this.#requestSorts(original, name), (request) =>
+      smt.implies(
+        this.#arrivals(original, filter)(request),
+        smt.or(
+          [original.facts(name), kept(original)].map((rows) => isCovered(original, rows, request)),
+        ),
+      ),
+    );
+    const text = `no clause of \`${baseRole(before, this.#role.name)}\` overflows or faults`;
+    const noFault = {
+      text,
+      formula: smt.not(smt.or(original.faults())),
+      standing: 'assumed',
+    } as const;
+    proof.claim({
+      lemma: 'requests',
+      title: `\`${name}\` records every new request`,
+      goal,
+      premises: () => [noFault],
+    });
   }
 
   /** Checks what the induction leaves out: merges, crashes, and that the tables settle. */

@@ -19,6 +19,20 @@ const broken: Readonly<Record<string, readonly BrokenPlan[]>> = {
       'stalls',
     ],
   ],
+  'normalize/carry-key': [
+    [
+      'the reply has another key',
+      [['prepared@f(t, id)', 'prepared@f(t, id + 1)']],
+      ['begin(0, 1)'],
+      'stalls',
+    ],
+    [
+      'the number goes in place of the key',
+      [['prepare@s(t, id)', 'prepare@s(t, t)']],
+      ['begin(0, 1)'],
+      'stalls',
+    ],
+  ],
   'normalize/slow-path': [
     [
       'a waiting message is forgotten',

@@ -61,7 +61,7 @@ test.each([...optimizing, 'apply'])('%s takes every flag that chooses a plan', (
     .map((use) => `--${resolveFlag(use).name}`)
     .filter((flag) => !noticed.includes(flag));
   // The first two apply to a plan as well, and the last conflicts with --allow-uncertified.
-  expect(ignored).toEqual(['--fixed', '--functions', '--certified-only']);
+  expect(ignored).toEqual(['--fixed', '--movable', '--functions', '--certified-only']);
 });
 
 test.each(optimizing)('%s passes those flags to the optimizer', async (name) => {

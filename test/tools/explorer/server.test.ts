@@ -75,8 +75,10 @@ test('a job ends with the document that the command prints', async () => {
   const body = { ...job('sim', hostileProgram, { commands: 2 }), name: '../../escaped' };
   const lines = (await text(await call('/jobs?!', {}, body))).trim().split('\n');
   const { status, output } = JSON.parse(lines.at(-1) ?? '');
-  writeFileSync('a.ir', hostileProgram);
-  const direct = await run('sim', 'a.ir', '--commands', '2', '--events', '--json');
+  // The document names the file of each clause, and the server has made that name harmless.
+  const file = '______escaped.ir';
+  writeFileSync(file, hostileProgram);
+  const direct = await run('sim', file, '--commands', '2', '--events', '--json');
   expect([status, output, existsSync('escaped.ir')]).toEqual([1, direct.out, false]);
 });
 

@@ -14,13 +14,20 @@ import { groupBy, repeatUntilStable } from '../../../base/collections.ts';
 import { canonicalJson } from '../../../base/digest.ts';
 import { reachable } from '../../../base/graph.ts';
 import { memoized } from '../../../base/memoized.ts';
-import { type Atom, derivedFrom } from '../../ir/clause.ts';
+import { type Atom, derivedFrom, type Literal } from '../../ir/clause.ts';
 import { eventRelations, isEventClause } from '../../ir/events.ts';
 import type { Expression } from '../../ir/expression.ts';
 import type { Program } from '../../ir/program.ts';
 import type { DuplicateFilter, RequestHolder, Requests } from '../../ir/requests.ts';
 import { channelNamed } from '../../ir/schema.ts';
-import { type Component, derivations, interfaceOf, namesOf, readsOf } from '../component.ts';
+import {
+  type Component,
+  derivations,
+  interfaceOf,
+  namesOf,
+  readersOf,
+  readsOf,
+} from '../component.ts';
 import { inferDependencies } from '../dependencies/inference.ts';
 import { type AtomClasses, type CoLocation, coLocationsOf } from './co-location.ts';
 import { copiesOf, isSameValue, ownerOf, type Place, valuesAt } from './copies.ts';
@@ -235,7 +242,12 @@ function filterOf(
       .filter(({ name }) => events.has(name) && keys.has(name));
   const isWrittenOnArrival = (table: string): boolean =>
     (derivations(component).get(table) ?? []).some((clause) => isEventClause(clause, events));
-  const latest = tables.find((name) => isWrittenOnArrival(name) && arrivalsOf(name).length > 0);
+  // A filter that tests only for equal ids lets late copies through, and so differs on a partition.
+  const isOrdered = (table: string): boolean =>
+    (readersOf(component).get(table) ?? []).some(({ body }) => body.some(isInequality));
+  const latest = tables.find(
+    (name) => isWrittenOnArrival(name) && isOrdered(name) && arrivalsOf(name).length > 0,
+  );
   if (latest === undefined) return undefined;
   const arrivals = [...new Set(arrivalsOf(latest))];
   const arrived = [...holdersFrom(component, arrivals).keys()];
@@ -251,4 +263,9 @@ function filterOf(
     tables,
     replies,
   };
+}
+
+function isInequality(literal: Literal): boolean {
+  if (literal.kind !== 'condition' || literal.expression.kind !== 'binary') return false;
+  return ['<', '<=', '>', '>='].includes(literal.expression.operator);
 }

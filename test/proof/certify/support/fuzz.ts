@@ -31,7 +31,9 @@ export async function fuzzSteps(
   for (const step of prng.shuffle([...steps]).slice(0, stepsMax)) {
     const { status, problems } = await certify(step, solver);
     const difference = status === 'certified' ? differenceOf(step.before, step.after) : null;
-    const failure = status === 'failed' ? problems.join('; ') : difference;
+    // A rule for an idiom only proposes, so the checker may refuse its steps (ADR 68).
+    const mayFail = rule.kind !== 'equation' && rule.seesThrough !== undefined;
+    const failure = status === 'failed' && !mayFail ? problems.join('; ') : difference;
     fuzzed.push({ ...step, status, problems, failure });
   }
   return fuzzed;
