@@ -14,7 +14,10 @@ test(
     const { rules: found } = await ruleProofs(rules, rules, { programs: 2, signal });
     const stepping = rules.filter(({ kind }) => kind !== 'equation');
     expect(found.map(({ rule }) => rule)).toEqual(stepping.map(({ name }) => name));
-    expect(found.filter((each) => each.status === 'failed')).toEqual([]);
+    // A rule for an idiom only proposes, so the checker may refuse its steps (ADR 68).
+    const proposing = stepping.flatMap((each) => ('seesThrough' in each ? each.name : []));
+    const failed = found.filter((each) => each.status === 'failed');
+    expect(failed.filter(({ rule }) => !proposing.includes(rule))).toEqual([]);
     for (const each of found) {
       expect(each.steps, each.rule).toBeGreaterThan(1);
       expect(each.problems.length === 0, each.rule).toBe(each.status === 'certified');

@@ -60,7 +60,7 @@ test.each([...optimizing, 'apply'])('%s takes every flag that chooses a plan', (
   const ignored = planning.flags
     .map((use) => `--${resolveFlag(use).name}`)
     .filter((flag) => !noticed.includes(flag));
-  // The first two apply to a plan as well, and the last conflicts with --allow-uncertified.
+  // --fixed and --functions apply to a plan as well. The others conflict with a flag of `choice`.
   expect(ignored).toEqual(['--fixed', '--movable', '--functions', '--certified-only']);
 });
 
