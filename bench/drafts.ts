@@ -1,6 +1,6 @@
 /**
  * Optimizes each first draft with no flags, and records its plan for `npm run results`. It needs a
- * build of a clean commit, and takes about 5 minutes. `record-runs.ts` measures a draft's plan.
+ * build of a clean commit, and takes about 10 minutes. `record-runs.ts` measures a draft's plan.
  *
  *     npx tsx bench/drafts.ts
  */
