@@ -16,12 +16,7 @@ import {
   plainArguments,
   presentAtoms,
 } from '../../language/ir/clause.ts';
-import {
-  columnsOfKey,
-  type Keys,
-  type KeyTerm,
-  keyColumn,
-} from '../../language/ir/partition-key.ts';
+import { type Keys, type KeyTerm, keyColumn } from '../../language/ir/partition-key.ts';
 import type { Role } from '../../language/ir/program.ts';
 import type { DuplicateFilter, Requests } from '../../language/ir/requests.ts';
 import {
@@ -417,16 +412,14 @@ export class RequestArgument implements Unshared {
   #claimLatest({ original, ticks }: RelatedTicks, filter: DuplicateFilter): void {
     const { before, proof } = this.#step;
     const name = filter.latest;
-    const { client, id } = defined(
-      this.#requests.holders.find((each) => each.name === name),
-      'a holder',
-    );
-    const naming = [client, ...columnsOfKey(id)];
+    const { fact } = arbitraryFact(original.columns(name));
+    const named = this.#requestIn(original, name)(fact);
+    const isNaming = fact.map((column) => named.some((term) => mentions(term, [column])));
     // A quantifier of their own lets each case of a clause solve for the other columns.
     const isCovered = (tick: Tick, rows: FactSet, request: Request): Formula => {
       const sorts = tick.sorts(name);
       const withAnyValues: FactSet = (row) =>
-        some(sorts, (any) => rows(any.map((term, i) => (naming.includes(i) ? at(row, i) : term))));
+        some(sorts, (any) => rows(any.map((term, i) => (isNaming[i] ? at(row, i) : term))));
       return some(sorts, this.#covering(tick, name, withAnyValues, request));
     };
     const kept = (tick: Tick): FactSet => union(tick.derivations('next', name));
