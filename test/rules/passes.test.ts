@@ -50,7 +50,9 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       '`value` would aggregate the facts of all replicas; aggregate into a relation, and send that',
     unwatched: 'the invariant `read` refers to `best`',
   },
-  'normalize/carry-key': { certificate: 'not proved: `clock` passes each number that it hands out' },
+  'normalize/carry-key': {
+    certificate: 'not proved: `clock` passes each number that it hands out',
+  },
   'normalize/slow-path': {
     certificate: 'a `put` message that waits on disk may be handled twice after a crash',
   },
