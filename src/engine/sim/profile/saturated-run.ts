@@ -9,7 +9,7 @@
 import { at } from '../../../base/assert.ts';
 import { groupBy, sum } from '../../../base/collections.ts';
 import { sortedBy } from '../../../base/order.ts';
-import type { Prng } from '../../../base/prng.ts';
+import { Prng } from '../../../base/prng.ts';
 import type { TimeSliced } from '../../../base/time-slice.ts';
 import {
   type DeferredWrites,
@@ -46,7 +46,8 @@ const idle = { ms: 1000, waitsMax: 5000 };
  * answers none.
  */
 export function* countTicks(deployment: Deployment, started: Started): TimeSliced<Saturation> {
-  const run = new SaturatedRun(deployment, started);
+  const clients = yield* affordableClients(deployment, started);
+  const run = new SaturatedRun({ ...deployment, clients }, started);
   yield* run.serveAllClients();
   const { ticks, clauseBlocks } = yield* countRound(run);
   const largeRelations = run.nodes.flatMap(({ evaluator, process }) =>
@@ -55,8 +56,23 @@ export function* countTicks(deployment: Deployment, started: Started): TimeSlice
   run.reorders = true;
   const { ticks: reordered } = yield* countRound(run);
   run.reorders = false;
-  const deferredWrites = yield* countDeferredWrites(run, deployment.clients);
+  const deferredWrites = yield* countDeferredWrites(run, clients);
   return { ticks, clauseBlocks, reordered, largeRelations, deferredWrites };
+}
+
+/** A trial has this fraction of the clients. If a process runs more blocks, all would take minutes. */
+const trial = { share: 1 / 8, blocksMax: 2_000_000 };
+
+/**
+ * Returns the clients that the run can afford. The work of a command may grow with their number, as
+ * when a read lists all writers of a key.
+ */
+function* affordableClients(deployment: Deployment, started: Started): TimeSliced<number> {
+  const clients = Math.ceil(deployment.clients * trial.share);
+  const run = new SaturatedRun({ ...deployment, clients }, { ...started, prng: Prng.fromSeed(0) });
+  yield* run.serveAllClients();
+  const isSlow = run.nodes.some(({ evaluator }) => evaluator.counts.blocks > trial.blocksMax);
+  return isSlow ? clients : deployment.clients;
 }
 
 /** A table that reaches this size in two rounds has a fact for each client, or for each of many keys. */
