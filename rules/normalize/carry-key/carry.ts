@@ -1,18 +1,16 @@
-/** Adds the key of a number to all facts of a role that have only the number, and to their sources. */
+/** Adds the key of a request to the facts of a role that have only another name for it, and to their sources. */
 
 import { at } from '../../../src/base/assert.ts';
 import { unusedName } from '../../../src/base/unused-name.ts';
 import {
   type Component,
   componentOfRole,
-  interfaceOf,
   readsOf,
 } from '../../../src/language/analysis/component.ts';
 import {
   copiesOf,
   headColumns,
   isSameValue,
-  numbersFrom,
   ownerOf,
   placesOf,
   positiveAtoms,
@@ -25,31 +23,47 @@ import { variablesOfClause } from '../../../src/language/ir/names.ts';
 import type { Channel, Program, Relation } from '../../../src/language/ir/program.ts';
 import { relationsIn } from '../../../src/language/ir/schema.ts';
 import type { Column } from '../../../src/language/ir/type.ts';
-import type { KeyedFacts, NumberedFacts } from '../../../src/proof/certify/witness.ts';
-import type { Numbering } from './numbering.ts';
+import type { KeyedFacts, NamedFacts } from '../../../src/proof/certify/witness.ts';
 
 /** The names that have the key already, and those that get it as a last column. */
 export interface Carrying {
   readonly keyed: readonly KeyedFacts[];
-  readonly carriers: readonly NumberedFacts[];
+  readonly carriers: readonly NamedFacts[];
 }
 
-/** Returns what must carry the key so that all numbered facts of `target` have it, or null if that fails. */
-export function carryingTo(
-  program: Program,
-  { head }: Numbering,
-  target: Component,
-): Carrying | null {
+/** Returns the places that copy a request's name from the origins, and those that copy its key too. */
+export function namesFrom(program: Program, origins: readonly KeyedFacts[]): Names {
   const components = program.roles.map(({ name }) => componentOfRole(program, name));
-  const source = { role: head.role, name: head.name, terms: [head.number, head.key] };
-  const keyed = copiesOf(components, [source]).flatMap(({ role, name, terms: [number, key] }) =>
-    typeof number === 'number' && typeof key === 'number' ? [{ role, name, number, key }] : [],
-  );
-  const numbered = numbersFrom(components, [head]);
-  const carriers = interfaceOf(target)
-    .references.filter((name) => placesOf(keyed, target, name).length === 0)
+  const copies = (termsOf: (origin: KeyedFacts) => readonly number[]): readonly NamedFacts[] =>
+    copiesOf(
+      components,
+      origins.map((each) => ({ role: each.role, name: each.name, terms: termsOf(each) })),
+    ).flatMap(({ role, name, terms }) =>
+      terms.every((term) => typeof term === 'number') ? [{ role, name, by: terms }] : [],
+    );
+  const keyed = copies(({ by, key }) => [...by, key]).map(({ role, name, by }) => {
+    return { role, name, by: by.slice(0, -1), key: at(by, by.length - 1) };
+  });
+  return { named: copies(({ by }) => by), keyed };
+}
+
+interface Names {
+  readonly named: readonly NamedFacts[];
+  readonly keyed: readonly KeyedFacts[];
+}
+
+/** Returns what must carry the key so that `target` has it in the `wanted` names, or null if that fails. */
+export function carryingTo(
+  target: Component,
+  wanted: readonly string[],
+  { named, keyed }: Names,
+): Carrying | null {
+  const { program } = target;
+  const components = program.roles.map(({ name }) => componentOfRole(program, name));
+  const carriers = wanted
+    .filter((name) => placesOf(keyed, target, name).length === 0)
     .flatMap((name) => {
-      const candidates = placesOf(numbered, target, name);
+      const candidates = placesOf(named, target, name);
       return candidates.find((each) => isJoined(target, each)) ?? candidates[0] ?? [];
     });
   // The list grows, because each clause of a carrier needs an atom that supplies the key.
@@ -60,15 +74,15 @@ export function carryingTo(
       for (const clause of component.clauses.filter(
         (each) => each.head.relation === carrier.name,
       )) {
-        const value = at(headColumns(clause), carrier.number);
-        const suppliers = (places: readonly NumberedFacts[]) =>
+        const request = requestIn(headColumns(clause), carrier);
+        const suppliers = (places: readonly NamedFacts[]) =>
           positiveAtoms(component, clause).flatMap(({ relation, args }) =>
             placesOf(places, component, relation).filter((p) =>
-              isSameValue(at(args, p.number), value),
+              isSameRequest(requestIn(args, p), request),
             ),
           );
         if (suppliers([...keyed, ...carriers]).length > 0) continue;
-        const free = suppliers(numbered).find(
+        const free = suppliers(named).find(
           ({ name }) => placesOf(carriers, component, name).length === 0,
         );
         if (free === undefined) return null;
@@ -79,19 +93,34 @@ export function carryingTo(
   return carriers.length === 0 || isAmbiguous(program, carriers) ? null : { keyed, carriers };
 }
 
-function isJoined(component: Component, { name, number }: NumberedFacts): boolean {
+/** The expressions that name a request in an atom or head. */
+type Request = readonly Expression[];
+
+function requestIn(args: readonly Expression[], { by }: NamedFacts): Request {
+  return by.map((column) => at(args, column));
+}
+
+function isSameRequest(one: Request, other: Request): boolean {
+  return one.every((value, index) => isSameValue(value, at(other, index)));
+}
+
+function isJoined(component: Component, place: NamedFacts): boolean {
   return component.clauses.some((clause) => {
     const atoms = readsOf(component, clause).map(({ atom }) => atom);
     const isShared = (own: Atom) =>
       atoms.some(
-        (each) => each !== own && each.args.some((arg) => isSameValue(arg, at(own.args, number))),
+        (each) =>
+          each !== own &&
+          requestIn(own.args, place).every((value) =>
+            each.args.some((arg) => isSameValue(arg, value)),
+          ),
       );
-    return atoms.some((each) => each.relation === name && isShared(each));
+    return atoms.some((each) => each.relation === place.name && isShared(each));
   });
 }
 
 /** An invariant ranges over all relations of one name, so those must keep the same columns. */
-function isAmbiguous({ invariants, roles }: Program, carriers: readonly NumberedFacts[]): boolean {
+function isAmbiguous({ invariants, roles }: Program, carriers: readonly NamedFacts[]): boolean {
   const declared = roles.flatMap(({ relations }) => relations.map(({ name }) => name));
   const watched = invariants.flatMap(relationsIn);
   return carriers.some(
@@ -112,13 +141,13 @@ export function withKey(
     const carrier = carriers.find((each) => each.name === name && each.role === role);
     if (carrier === undefined) return declared;
     const added = unusedName(key.name, new Set(columns.map((column) => column.name)));
-    const number = at(columns, carrier.number).name;
+    const request = carrier.by.map((column) => at(columns, column).name);
     return {
       ...declared,
       columns: [...columns, { name: added, type: key.type }],
       dependencies: dependencies.map(({ from, to }) => ({
         from,
-        to: [...from, ...to].includes(number) ? [...to, added] : to,
+        to: request.every((each) => [...from, ...to].includes(each)) ? [...to, added] : to,
       })),
     };
   };
@@ -151,7 +180,7 @@ export function withKey(
 
 interface Rewriting extends Carrying {
   readonly key: Column;
-  /** True if all atoms with one number share the key. Otherwise the key is only passed on. */
+  /** True if all atoms with one request share the key. Otherwise the key is only passed on. */
   readonly joinsOnKey: boolean;
 }
 
@@ -162,7 +191,7 @@ function clauseWithKey(component: Component, clause: Clause, rewriting: Rewritin
       ...placesOf(keyed, component, relation),
       ...placesOf(carriers, component, relation).map((each) => ({ ...each, key: args.length })),
     ].map((each) => ({
-      number: at(args, each.number),
+      request: requestIn(args, each),
       column: each.key,
       known: args[each.key] ?? WILDCARD,
     }));
@@ -171,12 +200,12 @@ function clauseWithKey(component: Component, clause: Clause, rewriting: Rewritin
   );
   const used = new Set(variablesOfClause(clause));
   const names = new Map<object, Expression>();
-  const supplierOf = (number: Expression) => {
-    const equal = supplied.filter((each) => isSameValue(each.number, number));
+  const supplierOf = (request: Request) => {
+    const equal = supplied.filter((each) => isSameRequest(each.request, request));
     return equal.find(({ known }) => known.kind !== 'wildcard') ?? equal[0];
   };
-  const keyOf = (number: Expression): Expression => {
-    const supplier = supplierOf(number);
+  const keyOf = (request: Request): Expression => {
+    const supplier = supplierOf(request);
     if (supplier?.known.kind !== 'wildcard') return supplier?.known ?? WILDCARD;
     const fresh = unusedName(key.name, used);
     if (!names.has(supplier)) names.set(supplier, variable(fresh));
@@ -185,11 +214,11 @@ function clauseWithKey(component: Component, clause: Clause, rewriting: Rewritin
   };
   const widened = (atom: Atom): Atom => {
     const args = [...atom.args];
-    for (const { number, column, known } of slotsOf(atom).filter(
+    for (const { request, column, known } of slotsOf(atom).filter(
       (each) => each.known.kind === 'wildcard',
     )) {
-      const isNamed = joinsOnKey || supplierOf(number)?.atom === atom;
-      if (args[column]?.kind !== 'variable') args[column] = isNamed ? keyOf(number) : known;
+      const isNamed = joinsOnKey || supplierOf(request)?.atom === atom;
+      if (args[column]?.kind !== 'variable') args[column] = isNamed ? keyOf(request) : known;
     }
     return { ...atom, args };
   };
@@ -200,7 +229,7 @@ function clauseWithKey(component: Component, clause: Clause, rewriting: Rewritin
     if (arg.kind !== 'aggregate' || arg.fallback === null) return arg;
     return { ...arg, fallback: { ...arg.fallback, over: widened(arg.fallback.over) } };
   });
-  const added = carrier ? [plain(keyOf(at(headColumns(clause), carrier.number)))] : [];
+  const added = carrier ? [plain(keyOf(requestIn(headColumns(clause), carrier)))] : [];
   const body = clause.body.map((each) =>
     'atom' in each ? { ...each, atom: widened(each.atom) } : each,
   );

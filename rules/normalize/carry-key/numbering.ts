@@ -50,7 +50,11 @@ function numberedBy(
     .filter(
       ([column, { type }]) => column !== number && ['int', 'id', 'string'].includes(type.kind),
     )
-    .map(([column, key]) => ({ ...found, key, head: { role: owner, name, number, key: column } }));
+    .map(([column, key]) => ({
+      ...found,
+      key,
+      head: { role: owner, name, by: [number], key: column },
+    }));
 }
 
 /** Lets the clause's messages wait in a new relation, so that they leave after the flush of their tick. */

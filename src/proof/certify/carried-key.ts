@@ -1,9 +1,10 @@
 /**
- * The arguments for carrying a key beside the number that stands for it
+ * The arguments for carrying a key beside another name of its request
  * (docs/explanations/arguments.md#two-names).
  *
- * A counter hands out each number for one key, so some function gives the key of every number. The
- * plan has the original's facts, and some of them have the value of that function as a last column.
+ * A counter hands out each number for one key, and a client uses each id for one. Some function thus
+ * gives the key of every name. The plan has the original's facts, and some of them have the value of
+ * that function as a last column.
  */
 
 import { at, defined } from '../../base/assert.ts';
@@ -12,7 +13,7 @@ import { holds, next, send, variables, volatile } from '../../language/ir/build.
 import type { Clause } from '../../language/ir/clause.ts';
 import { changeRole } from '../../language/ir/edit.ts';
 import type { Channel, Relation, Role } from '../../language/ir/program.ts';
-import { channelNamed } from '../../language/ir/schema.ts';
+import { channelNamed, isExternal } from '../../language/ir/schema.ts';
 import { hasLattice } from '../../language/ir/type.ts';
 import { uninterpreted } from '../prove/encode/sorts.ts';
 import { and, equal } from '../smt/build.ts';
@@ -25,6 +26,7 @@ import { always, derivesOnly } from './inferred.ts';
 import { type Fact, type FactSet, some } from './logic.ts';
 import { equivalent } from './product.ts';
 import { covered, demand } from './proof.ts';
+import { assumeIdentity } from './requests.ts';
 import { type Accounted, internalRole, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
 import {
   arbitraryTick,
@@ -35,7 +37,7 @@ import {
   relationNamed,
   Tick,
 } from './tick.ts';
-import type { CarriedKey, Flushed, NumberedFacts } from './witness.ts';
+import type { CarriedKey, Flushed, KeyedFacts, NamedFacts } from './witness.ts';
 
 /** The argument for sending a message one tick later, when the tick that derived it is on disk. */
 export function flushed(step: Step, { role: name, channel: sent, buffer }: Flushed): Accounted {
@@ -69,20 +71,11 @@ export function flushed(step: Step, { role: name, channel: sent, buffer }: Flush
   return { roles: [name], channels: [] };
 }
 
-/** The argument for adding the key of a number to relations and channels. */
+/** The argument for adding the key of a request to relations and channels. */
 export function carriedKey(step: Step, witness: CarriedKey): Accounted {
-  const { source, counter, keyed, carriers } = witness;
-  const role = internalRole(step, source.role);
-  const clause = role.clauses[source.clause];
-  demand(clause !== undefined, 'the witness names no clause');
-  const [origin] = entriesOf(keyed, role, clause.head.relation);
-  demand(origin !== undefined, `\`${clause.head.relation}\` has no number and key`);
-  const numbering = { program: step.before, role, counter, clause, number: origin.number };
-  claimFreshNumbers(step.proof, numbering, [origin.key]);
-  covered(
-    clause.kind === 'next' || !isDurable(role, counter),
-    `a crash may undo \`${counter}\` after its number has left`,
-  );
+  const { source, keyed, carriers } = witness;
+  const clause = source && numberingClause(step, source, keyed);
+  if (source === null) assumeKeyedRequests(step, keyed);
 
   const channels = carriers.filter((each) => each.role === null).map(({ name }) => name);
   for (const name of channels) {
@@ -91,7 +84,7 @@ export function carriedKey(step: Step, witness: CarriedKey): Accounted {
       kept && declarationOf(kept, true) === declarationOf(oldChannel(step, name), false);
     demand(isKept, `\`${name}\` has not just gained a column`);
   }
-  for (const { name } of keyed.filter((each) => each.role === null)) {
+  for (const { name } of [...(source ? keyed : []), ...carriers].filter((e) => e.role === null)) {
     internalRole(step, oldChannel(step, name).from);
   }
   const roles = step.before.roles.filter(({ external }) => !external);
@@ -99,8 +92,42 @@ export function carriedKey(step: Step, witness: CarriedKey): Accounted {
   return { roles: roles.map(({ name }) => name), channels };
 }
 
+/** Returns the clause that hands out the numbers, and claims that each of them has one key. */
+function numberingClause(
+  step: Step,
+  { role: name, clause: index, counter }: NonNullable<CarriedKey['source']>,
+  keyed: readonly KeyedFacts[],
+): Clause {
+  const role = internalRole(step, name);
+  const clause = role.clauses[index];
+  demand(clause !== undefined, 'the witness names no clause');
+  const [origin] = entriesOf(keyed, role, clause.head.relation);
+  demand(origin?.by.length === 1, `\`${clause.head.relation}\` has no number and key`);
+  const numbering = { program: step.before, role, counter, clause, number: at(origin.by, 0) };
+  claimFreshNumbers(step.proof, numbering, [origin.key]);
+  covered(
+    clause.kind === 'next' || !isDurable(role, counter),
+    `a crash may undo \`${counter}\` after its number has left`,
+  );
+  return clause;
+}
+
+/** No clause sends on a channel of clients, so the keys of its messages are an assumption. */
+function assumeKeyedRequests(step: Step, keyed: readonly KeyedFacts[]): void {
+  const sent = keyed.filter(
+    ({ role, name }) => role === null && isExternal(step.before, oldChannel(step, name).from),
+  );
+  const names = sent.map(({ name }) => name);
+  demand(new Set(names).size === names.length, 'a request has two keys');
+  const requests = sent.map(({ name, by: [client, id, ...rest] }) => {
+    demand(client !== undefined && id !== undefined && rest.length === 0, `\`${name}\` has no id`);
+    return { name, client, id };
+  });
+  assumeIdentity(step, requests);
+}
+
 /** Returns the entries for what a role knows by this name. */
-export function entriesOf<T extends NumberedFacts>(
+export function entriesOf<T extends Omit<NamedFacts, 'by'>>(
   entries: readonly T[],
   role: Role,
   name: string,
@@ -109,11 +136,12 @@ export function entriesOf<T extends NumberedFacts>(
   return entries.filter((each) => each.name === name && each.role === owner);
 }
 
-/** Tests that a fact has the key of its number. */
-function hasKey(number: number, key: number): FactSet {
+/** Tests that a fact has the key of its request. */
+function hasKey(by: readonly number[], key: number): FactSet {
   return (fact) => {
     const column = at(fact, key);
-    return equal(column, uninterpreted('key of', [at(fact, number)], column.sort));
+    const request = by.map((index) => at(fact, index));
+    return equal(column, uninterpreted('key of', request, column.sort));
   };
 }
 
@@ -123,10 +151,15 @@ function declarationOf(declared: Relation | Channel, isCarrier: boolean): string
   return canonicalJson({ ...declared, columns, dependencies: [] });
 }
 
-function compareRole(step: Step, { keyed, carriers }: CarriedKey, role: Role, source: Clause) {
+function compareRole(
+  step: Step,
+  { keyed, carriers }: CarriedKey,
+  role: Role,
+  source: Clause | null,
+) {
   const { before, after, proof } = step;
   const image = onlyImageOf(step, role);
-  const carrierOf = (name: string): NumberedFacts | undefined => entriesOf(carriers, role, name)[0];
+  const carrierOf = (name: string): NamedFacts | undefined => entriesOf(carriers, role, name)[0];
   const outlineOf = (each: Role, isImage: boolean): string =>
     canonicalJson({
       ...each,
@@ -140,36 +173,36 @@ function compareRole(step: Step, { keyed, carriers }: CarriedKey, role: Role, so
     const [facts, carrier] = [original.read(read), carrierOf(read.relation)];
     if (carrier === undefined) return facts;
     const last = plainColumn(plan, read.relation, -1);
-    const isKeyed = hasKey(plainColumn(plan, read.relation, carrier.number), last);
+    const isKeyed = hasKey(plainColumns(plan, carrier), last);
     return (fact) => and([facts(fact.slice(0, last)), isKeyed(fact)]);
   });
   const own = keyed.filter((each) => entriesOf(keyed, role, each.name).includes(each));
   const given = own
     .filter(({ name }) => isRead(role, name))
-    .map(({ name, number, key }) => {
-      const isKeyed = hasKey(plainColumn(original, name, number), plainColumn(original, name, key));
+    .map((each) => {
+      const { name, key } = each;
+      const isKeyed = hasKey(plainColumns(original, each), plainColumn(original, name, key));
       return { text: `each \`${name}\` has its key`, formula: always(original, name, isKeyed) };
     });
 
   // The source defines the function. Every other clause must respect it.
   const others = { ...role, clauses: role.clauses.filter((each) => each !== source) };
-  const [defining] = role.clauses.includes(source)
-    ? entriesOf(keyed, role, source.head.relation)
-    : [];
+  const [defining] =
+    source && role.clauses.includes(source) ? entriesOf(keyed, role, source.head.relation) : [];
   const invariants = [
     ...own.map((each) => {
       const tick = each === defining ? arbitraryTick(before, others, () => true) : original;
-      return { name: each.name, goal: derivesOnly(tick, each.name, hasKey(each.number, each.key)) };
+      return { name: each.name, goal: derivesOnly(tick, each.name, hasKey(each.by, each.key)) };
     }),
     ...carriers
       .filter((each) => each === carrierOf(each.name))
-      .map(({ name, number }) => {
-        const isKeyed: FactSet = (fact) => hasKey(number, fact.length - 1)(fact);
+      .map(({ name, by }) => {
+        const isKeyed: FactSet = (fact) => hasKey(by, fact.length - 1)(fact);
         return { name, goal: derivesOnly(plan, name, isKeyed) };
       }),
   ];
   proof.claimAll(
-    { lemma: 'induction', title: `\`${role.name}\` keeps each number with its key`, given },
+    { lemma: 'induction', title: `\`${role.name}\` keeps each request with its key`, given },
     invariants.map(({ name, goal }) => ({ title: `each \`${name}\` has its key`, goal })),
   );
 
@@ -200,7 +233,11 @@ export function plainColumn(tick: Tick, name: string, index: number): number {
   return columns.indexOf(column);
 }
 
-/** Projects the key away. The number determines it, so no two facts or groups become one. */
+function plainColumns(tick: Tick, { name, by }: NamedFacts): readonly number[] {
+  return by.map((index) => plainColumn(tick, name, index));
+}
+
+/** Projects the key away. The request determines it, so no two facts or groups become one. */
 function withoutLast(derivation: Derivation, sort: Sort): Derivation {
   const project =
     (facts: FactSet): FactSet =>

@@ -8,9 +8,10 @@
 
 import { at } from '../../base/assert.ts';
 import { reachable } from '../../base/graph.ts';
-import { derivedFrom, namesReadBy } from '../../language/ir/clause.ts';
+import { atomOf, type Clause, derivedFrom, namesReadBy } from '../../language/ir/clause.ts';
 import type { Role } from '../../language/ir/program.ts';
-import { inboundChannels } from '../../language/ir/schema.ts';
+import { inboundChannels, relationsIn } from '../../language/ir/schema.ts';
+import { hasLattice } from '../../language/ir/type.ts';
 import { implies, or } from '../smt/build.ts';
 import { everything, type Share } from './compare.ts';
 import { someInteger } from './logic.ts';
@@ -25,7 +26,15 @@ import {
 import { demand } from './proof.ts';
 import { RequestArgument } from './requests.ts';
 import { type Accounted, imagesOf, oldChannel, type Step, subjectOf } from './rewrite.ts';
-import { hasInitialFacts, isCarried, isDurable, isRead, isTimed, Tick } from './tick.ts';
+import {
+  arbitraryTick,
+  hasInitialFacts,
+  isCarried,
+  isDurable,
+  isRead,
+  isTimed,
+  Tick,
+} from './tick.ts';
 import type { Partition } from './witness.ts';
 
 /** The routes give the keys of channels, and the witness all others. */
@@ -67,6 +76,7 @@ export function partition(step: Step, { keys, requests }: Partition): Accounted 
 /**
  * Demands that a firing of the timer leaves no trace but lossy messages. When it fires on one
  * partition, it fires for all keys in the original, which loses the messages of the others.
+ * It may also leave marks, if more of them only cause more such messages.
  */
 function onlyResends(step: Step, role: Role, timer: string): void {
   const local = role.clauses.filter(({ kind }) => kind !== 'send');
@@ -76,7 +86,9 @@ function onlyResends(step: Step, role: Role, timer: string): void {
     // What a `:+` clause derives is gone after a few ticks, unless it feeds itself.
     const lasts = isCarried(role, name) && downstream(derivedFrom(local, name)).has(name);
     demand(
-      !lasts && !isDurable(role, name) && !isTimed(role, name),
+      (!lasts || isMonotone(step, role, affected)) &&
+        !isDurable(role, name) &&
+        !isTimed(role, name),
       `the timer \`${timer}\` changes \`${name}\` on one partition at a time`,
     );
   }
@@ -87,6 +99,24 @@ function onlyResends(step: Step, role: Role, timer: string): void {
       `the timer \`${timer}\` sends \`${name}\`, which the original cannot lose`,
     );
   }
+}
+
+/** Checks that more facts of the names only derive more facts of them, and cause more sends at the same times. */
+function isMonotone({ before }: Step, role: Role, names: ReadonlySet<string>): boolean {
+  const tick = arbitraryTick(before, role, () => true);
+  const watched = before.invariants.flatMap(relationsIn);
+  const arePlainSets = role.relations
+    .filter(({ name }) => names.has(name))
+    .every(
+      ({ name, columns, dependencies }) =>
+        !hasLattice(columns) && dependencies.length === 0 && !watched.includes(name),
+    );
+  const readers = role.clauses.filter((each) => namesReadBy(each).some((read) => names.has(read)));
+  const isPositive = (clause: Clause): boolean =>
+    clause.head.args.every(({ kind }) => kind === 'plain') &&
+    clause.body.every((each) => each.kind === 'atom' || !names.has(atomOf(each)?.relation ?? '')) &&
+    (clause.kind !== 'send' || tick.derivation(clause).isEvent);
+  return arePlainSets && readers.every(isPositive);
 }
 
 /**

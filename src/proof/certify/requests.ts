@@ -18,7 +18,7 @@ import {
 } from '../../language/ir/clause.ts';
 import { type Keys, type KeyTerm, keyColumn } from '../../language/ir/partition-key.ts';
 import type { Role } from '../../language/ir/program.ts';
-import type { DuplicateFilter, Requests } from '../../language/ir/requests.ts';
+import type { DuplicateFilter, RequestHolder, Requests } from '../../language/ir/requests.ts';
 import {
   baseRole,
   channelNamed,
@@ -160,7 +160,7 @@ export class RequestArgument implements Unshared {
   claim(related: RelatedTicks): void {
     const { before, proof } = this.#step;
     const member = baseRole(before, this.#role.name);
-    this.#assumeIdentity();
+    assumeIdentity(this.#step, this.#requests.holders);
     for (const role of before.roles) this.#claimHomes(role);
     const { filter } = this.#requests;
     if (filter === null) return;
@@ -173,19 +173,6 @@ export class RequestArgument implements Unshared {
     );
     if (isDurable(this.#role, filter.latest)) return;
     proof.assume(`after a restart of \`${member}\`, no old request arrives behind a later one`);
-  }
-
-  /** The home of a request is well defined only if all its messages have one key. */
-  #assumeIdentity(): void {
-    const { before, proof } = this.#step;
-    const sent = this.#requests.holders.flatMap(({ name, id }) => {
-      const channel = channelNamed(before, name);
-      if (channel === undefined || !isExternal(before, channel.from)) return [];
-      demand(typeof id === 'number', `the id of \`${name}\` is no column`);
-      return [{ name, id: at(channel.columns, id).name }];
-    });
-    const [names, ids] = [sent.map(({ name }) => name), [...new Set(sent.map(({ id }) => id))]];
-    proof.assume(`a client gives each request (${quotedList(names)}) its own ${quotedList(ids)}`);
   }
 
   #evaluate(tick: Tick, name: string, terms: readonly KeyTerm[]): Key {
@@ -495,6 +482,21 @@ export class RequestArgument implements Unshared {
       covered(isId && type.lattice.kind === 'max', `\`${name}\` does not keep the latest request`);
     }
   }
+}
+
+/** Assumes that all messages of a request have one key. It concerns the holders that clients send. */
+export function assumeIdentity({ before, proof }: Step, holders: readonly RequestHolder[]): void {
+  const sent = holders.flatMap(({ name, client, id }) => {
+    const channel = channelNamed(before, name);
+    if (channel === undefined || !isExternal(before, channel.from)) return [];
+    const sender = channel.columns[client]?.type;
+    demand(sender?.kind === 'id' && sender.role === channel.from, `\`${name}\` names no client`);
+    const column = typeof id === 'number' ? channel.columns[id] : undefined;
+    demand(column !== undefined, `the id of \`${name}\` is no column`);
+    return [{ name, id: column.name }];
+  });
+  const [names, ids] = [sent.map(({ name }) => name), [...new Set(sent.map(({ id }) => id))]];
+  proof.assume(`a client gives each request (${quotedList(names)}) its own ${quotedList(ids)}`);
 }
 
 /** Checks that without an input, a clause that depends on a table can only keep rows unchanged. */

@@ -91,6 +91,7 @@ function names<const K extends string>(...fields: K[]) {
 }
 
 const numberedFacts = z.object({ role: name.nullable(), name, number: column });
+const namedFacts = z.object({ role: name.nullable(), name, by: columns });
 
 const counter = names('counts', 'number', 'counted');
 const transfer = names('of', 'sent', 'received', 'receivedCount', 'size');
@@ -151,10 +152,9 @@ const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
   names('role', 'channel', 'buffer').extend({ kind: z.literal('flushed') }),
   z.object({
     kind: z.literal('carried-key'),
-    source: z.object({ role: name, clause: column }),
-    counter: name,
-    keyed: list(numberedFacts.extend({ key: column })),
-    carriers: list(numberedFacts),
+    source: z.object({ role: name, clause: column, counter: name }).nullable(),
+    keyed: list(namedFacts.extend({ key: column })),
+    carriers: list(namedFacts),
   }),
   z.object({ kind: z.literal('split') }),
   z.object({ kind: z.literal('numbered'), counter: name, keys, elsewhere: list(numberedFacts) }),
@@ -245,19 +245,27 @@ export interface NumberedFacts {
   readonly number: number;
 }
 
-/** The number determines the column `key`. */
-export interface KeyedFacts extends NumberedFacts {
+/** The columns `by` name a request: they are a number from a counter, or a client and an id. */
+export interface NamedFacts extends Omit<NumberedFacts, 'number'> {
+  readonly by: readonly number[];
+}
+
+/** The request determines the column `key`. */
+export interface KeyedFacts extends NamedFacts {
   readonly key: number;
 }
 
-/** The `carriers` get the key of their number as a last column. The `keyed` names have it already. */
+/** The `carriers` get the key of their request as a last column. The `keyed` names have it already. */
 export interface CarriedKey {
   readonly kind: 'carried-key';
-  /** The position of the clause that hands out the numbers of `counter`. Its head is keyed. */
-  readonly source: { readonly role: string; readonly clause: number };
-  readonly counter: string;
+  /** The position of the clause that hands out the numbers, whose head is keyed. Null if clients name the requests. */
+  readonly source: {
+    readonly role: string;
+    readonly clause: number;
+    readonly counter: string;
+  } | null;
   readonly keyed: readonly KeyedFacts[];
-  readonly carriers: readonly NumberedFacts[];
+  readonly carriers: readonly NamedFacts[];
 }
 
 /** A cut whose one forward has a number from `counter`. `keys` has the number of each moved name. */

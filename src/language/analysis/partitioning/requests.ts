@@ -58,7 +58,7 @@ export const requestPartitionings: (component: Component) => readonly RequestPar
   });
 
 /** Returns the channels that the workload always fills with `me` and `id`, with those two columns. */
-function issuedRequests({ workload }: Program): readonly Place[] {
+export function issuedRequests({ workload }: Program): readonly Place[] {
   const places = (workload?.commands ?? []).map(({ send: { relation, args } }) => {
     const client = args.findIndex(({ kind }) => kind === 'me');
     const id = args.findIndex((arg) => arg.kind === 'variable' && arg.name === 'id');

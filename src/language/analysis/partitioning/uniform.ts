@@ -2,8 +2,8 @@
  * Uniform names need no key, because each partition can have its own copy. They are the timers that
  * only cause lossy messages, and the relations that follow from those and from static facts alone.
  *
- * A timer that changes state is not uniform. With `s(k) :+ s(k), !t()`, a client could find one key
- * cleared, and then another key that is not.
+ * Such a timer may mark facts as old before it resends them. One that changes other state is not uniform.
+ * With `s(k) :+ s(k), !t()`, a client could find one key cleared, and then another key that is not.
  */
 
 import { repeatUntilStable } from '../../../base/collections.ts';
@@ -11,8 +11,10 @@ import { reachable } from '../../../base/graph.ts';
 import { memoized } from '../../../base/memoized.ts';
 import { derivedFrom } from '../../ir/clause.ts';
 import { changeRole } from '../../ir/edit.ts';
+import { eventRelations, isEventClause } from '../../ir/events.ts';
 import type { Role } from '../../ir/program.ts';
-import { channelNamed } from '../../ir/schema.ts';
+import { channelNamed, relationsIn } from '../../ir/schema.ts';
+import { hasLattice } from '../../ir/type.ts';
 import {
   type Component,
   derivations,
@@ -21,6 +23,7 @@ import {
   namesOf,
   readsOf,
   referencesOf,
+  relationOf,
 } from '../component.ts';
 import { type Reason, reason } from '../finding.ts';
 
@@ -41,11 +44,30 @@ export function timerObstacle(component: Component, timer: string): Reason | nul
       return because(`sends the reliable \`${name}\` for all keys at once`);
     }
     const lasts = clause.kind === 'next' && downstream(derivedFrom(local, name)).has(name);
-    if (lasts || isDurable(component, name)) {
+    if ((lasts && !areMarks(component, affected)) || isDurable(component, name)) {
       return because(`changes \`${name}\` for all keys at once`);
     }
   }
   return null;
+}
+
+/** Checks whether more facts of these names only cause more resends. */
+function areMarks(component: Component, names: ReadonlySet<string>): boolean {
+  const events = eventRelations(component.program, component.role);
+  const watched = component.program.invariants.flatMap(relationsIn);
+  return component.clauses.every((clause) => {
+    const reads = readsOf(component, clause).filter(({ relation }) => names.has(relation));
+    if (reads.length === 0) return true;
+    const { relation, args } = clause.head;
+    const { columns = [], dependencies = [] } = relationOf(component, relation) ?? {};
+    const isPlainSet =
+      !hasLattice(columns) && dependencies.length === 0 && !watched.includes(relation);
+    return (
+      reads.every(({ mode }) => mode === 'positive') &&
+      args.every(({ kind }) => kind === 'plain') &&
+      (clause.kind === 'send' ? isEventClause(clause, events) : isPlainSet)
+    );
+  });
 }
 
 /** Returns the uniform timers and relations of a component. */
