@@ -34,6 +34,7 @@ const summaries: Readonly<Record<string, readonly string[]>> = {
     'carries `id` beside the numbers of `clock`, in `prepared`, `prepare`',
     'sends `numbered` once `clock` is on disk, so that no crash repeats a number',
     'carries `id` beside the numbers of `clock`, in `prepared`, `prepare`',
+    'carries `k` beside the ids of requests, in `logged`',
   ],
   'replicate/lattice': ['keeps 2 replicas of `best`, which gossip deltas after 10 ms'],
   'normalize/slow-path': Array(3).fill(

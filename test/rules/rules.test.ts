@@ -81,7 +81,10 @@ const expectedSummaries: Readonly<Record<string, readonly string[]>> = {
   'decouple/counter': Array(2).fill(
     'leaves the counter `next` alone, and sends `copy`, `added` from another process',
   ),
-  'partition/co-hashing': Array(2).fill('partitions its facts by cell(k), put(k), get(k)'),
+  'partition/co-hashing': [
+    ...Array(2).fill('partitions its facts by cell(k), put(k), get(k)'),
+    'partitions its facts by cell(k), put(k), get(k), old(k)',
+  ],
   'partition/requests': [
     'partitions its facts by add(k), fresh(k), total(k), get(k); each partition has its own `lastId`',
   ],
@@ -152,6 +155,7 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
       '`server.1` may derive deltas for several keys in a tick without a keyed input',
   },
   'decouple/counter': {
+    'only-numbers-cross': '`added` needs `add` from before the counter, and `open` from behind it',
     'by-number': 'facts with different numbers meet behind the counter',
     'numbers-come-back': '`ask` may have a number that is still on its way',
     'nothing-on-disk': '`open` is on disk',

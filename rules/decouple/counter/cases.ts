@@ -40,6 +40,7 @@ export const examples: Examples = {
     { program: program({ opens: NAMED }), role: 'writer' },
   ],
   rejects: [
+    rejected({ also: 'added@c(id, -1) :~ add(c, id), !open(_, c, _)' }, 'only-numbers-cross'),
     rejected({ also: 'added@c(-1, m) :~ ack(n), open(m, c, _), m < n' }, 'by-number'),
     rejected({ also: 'added@c(-1, n) :~ ask(c, n), !open(n, _, _)' }, 'numbers-come-back'),
     rejected({ also: 'durable relation open(n: int, c: client, id: int)' }, 'nothing-on-disk'),

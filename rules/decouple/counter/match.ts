@@ -17,6 +17,7 @@ import {
   type Clause,
   type Literal,
   presentAtoms,
+  readsOf,
   variablesIn,
 } from '../../../src/language/ir/clause.ts';
 import { dropUnusedVariables } from '../../../src/language/ir/edit.ts';
@@ -50,14 +51,14 @@ export function* counterCuts(site: Site): Iterable<Proposal> {
     const sources = role.clauses.filter(
       (each) => isEventClause(each, events) && numberColumn(each, counter) >= 0,
     );
-    const proposal = sources
-      .map((each) => cutBehind(site, counter, each))
-      .find((each) => each !== null);
-    if (proposal) yield proposal;
+    const proposals = sources.flatMap((each) => cutBehind(site, counter, each) ?? []);
+    const best = proposals.find(({ isClean }) => isClean) ?? proposals[0];
+    if (best !== undefined) yield best.proposal;
   }
 }
 
-function cutBehind(site: Site, counter: string, source: Clause): Proposal | null {
+/** A cut is clean if the moved clauses need only the forward. */
+function cutBehind(site: Site, counter: string, source: Clause) {
   const component = asComponent(site.view);
   const { clauses } = component;
   const isView =
@@ -98,15 +99,16 @@ function cutBehind(site: Site, counter: string, source: Clause): Proposal | null
   const below = at(clauseTerm(sent, staticNames(site.base)).children, 0);
   const request = { body: below, columns, relays: null, role: component.role.name };
   const forward = site.forwardOf({ ...request, hint: `${counter}Forward` });
-  const moved = behind.map((each) =>
-    readingForward(withoutBound(each, counter), front, crossing, { ...forward, columns }),
+  // A clause that needs more than the forward stays as it is, so that a condition can name it.
+  const moved = behind.map(
+    (each) =>
+      readingForward(withoutBound(each, counter), front, crossing, { ...forward, columns }) ?? each,
   );
-  if (!moved.every((each) => each !== null)) return null;
   const heads = [
     ...new Set(behind.filter(({ kind }) => kind === 'send').map(({ head }) => head.relation)),
   ];
   const draft = drafterFor(site);
-  return {
+  const proposal: Proposal = {
     kind: 'decouple',
     stay: [
       ...clauses.filter((each) => !behind.includes(each)).map(draft),
@@ -117,6 +119,7 @@ function cutBehind(site: Site, counter: string, source: Clause): Proposal | null
     forwards: [forward],
     summary: `leaves the counter \`${counter}\` alone, and sends ${quotedList(heads)} from another process`,
   };
+  return { proposal, isClean: moved.flatMap(readsOf).every((name) => !front.has(name)) };
 }
 
 /** Returns the clauses that share a name outside `front` with the seeds, directly or through others. */

@@ -47,6 +47,22 @@ const numbersOf = memoized((match: Match): readonly NumberedFacts[] => {
   return numbersFrom(components, [{ role: null, name: forwardOf(match), number: 0 }]);
 });
 
+const onlyNumbersCross: Condition = {
+  name: 'only-numbers-cross',
+  holds: ({ stay, move }) => {
+    const [staying, moved] = [asComponent(stay), asComponent(move)];
+    const front = new Set([...derivations(staying).keys(), ...channelsReadBy(staying)]);
+    for (const clause of moved.clauses) {
+      const early = readsOf(clause).find((name) => front.has(name));
+      const late = readsOf(clause).find((name) => derivations(moved).has(name));
+      if (early === undefined) continue;
+      const both = late === undefined ? '' : `, and \`${late}\` from behind it`;
+      return no(`\`${clause.head.relation}\` needs \`${early}\` from before the counter${both}`);
+    }
+    return yes();
+  },
+};
+
 const byNumber: Condition = {
   name: 'by-number',
   holds: (match) =>
@@ -96,6 +112,8 @@ const nothingOnDisk: Condition = {
  *
  * The conditions exclude these counterexamples:
  *
+ * - `only-numbers-cross`: a retry that asks whether its request is still open could overtake the
+ *   forward of that request, and be told that it is done.
  * - `by-number`: forwards overtake each other, so a clause that compares two numbers could see the
  *   later one first.
  * - `numbers-come-back`: a client that has seen number 5 could ask for 4, and find nothing.
@@ -109,7 +127,14 @@ export const decoupleCounter: RefinementRule = refinement({
     'if numbers are fresh and independent, and reach other processes only through the moved component, then its work for a number commutes with everything that happens while the forward is in flight',
   seesThrough: 'the work behind the counter can move',
   choose: counterCuts,
-  where: [byNumber, numbersComeBack, nothingOnDisk, keepsOrder, lateSendsMayBeLost],
+  where: [
+    onlyNumbersCross,
+    byNumber,
+    numbersComeBack,
+    nothingOnDisk,
+    keepsOrder,
+    lateSendsMayBeLost,
+  ],
   keepsBatches: true,
   witness: (match) => {
     const { program, role } = match.stay;

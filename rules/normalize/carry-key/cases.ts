@@ -34,10 +34,35 @@ channel prepare(t: int): front -> store
 channel prepared(t: int): store -> front
 `;
 
+/** The acknowledgement names a request, but the state needs its account. */
+const acknowledged = `
+role client external
+role bank {
+  owner(k, c) :- claim(c, _, k)
+  persist owner
+  waiting(c, id, k) :- claim(c, id, k)
+  waiting(c, id, k) :+ waiting(c, id, k), !logged(c, id)
+  record@a(c, id, k) :~ claim(c, id, k), auditor(a)
+  rival@c(id, o) :~ logged(c, id), waiting(c, id, k), owner(k, o)
+}
+role auditor {
+  logged@b(c, id) :~ record(c, id, _), bank(b)
+}
+channel claim(c: client, id: int, k: int): client -> bank
+channel record(c: client, id: int, k: int): bank -> auditor
+channel logged(c: client, id: int): auditor -> bank
+channel rival(id: int, o: client): bank -> client
+workload {
+  issue claim(me, id, key) to bank until rival(id, _)
+  keys 8
+}
+`;
+
 export const examples: Examples = {
   fires: [
     { program: program({}), role: 'front' },
     { program: program({ disk: 'durable' }), role: 'front' },
+    { program: acknowledged, role: 'bank' },
   ],
   rejects: [{ program: program({ step: '1' }), role: 'front', condition: 'certificate' }],
 };

@@ -4,6 +4,8 @@ import { type RefinementRule, refinement } from '../../../src/optimizer/rewrite/
 import { byColumns } from '../../shared/partitioning.ts';
 
 const RESEND = 'timer beat every 100  answer@c(k, x) :~ beat(), cell(k, x), client(c)';
+const MARKED = `timer beat every 100  old(k) :+ beat(), cell(k, _)  persist old
+  answer@c(k, x) :~ beat(), old(k), cell(k, x), client(c)`;
 
 /**
  * Partitions a component by key columns, chosen so that facts that meet are on the same partition.
@@ -44,6 +46,7 @@ export const partitionCoHashing: RefinementRule = refinement({
     fires: [
       { program: program({}), role: 'server' },
       { program: program({ also: RESEND }), role: 'server' },
+      { program: program({ also: MARKED }), role: 'server' },
     ],
     rejects: [
       {
@@ -52,7 +55,9 @@ export const partitionCoHashing: RefinementRule = refinement({
         condition: 'keyed-inputs',
       },
       {
-        program: program({ also: 'timer beat every 100  cell(k, 0) :+ beat(), cell(k, _)' }),
+        program: program({
+          also: 'timer beat every 100  cell(k, 0) :+ beat(), !cell(k, 1), cell(k, _)',
+        }),
         role: 'server',
         condition: 'keyed-inputs',
       },

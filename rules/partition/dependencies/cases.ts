@@ -38,7 +38,7 @@ export const examples: Examples = {
   rejects: [
     {
       program: program({
-        also: 'timer beat every 100  cell(k, 0) :+ beat(), cell(k, _)',
+        also: 'timer beat every 100  cell(k, 0) :+ beat(), !cell(k, 1), cell(k, _)',
       }),
       role: 'server',
       condition: 'keyed-inputs',

@@ -5,6 +5,7 @@
 
 import { at, defined } from '../../base/assert.ts';
 import { by, inOrder, sortedBy } from '../../base/order.ts';
+import type { AggregateName } from '../../language/ir/clause.ts';
 import type { Fact } from '../exec/value.ts';
 import type { Cause, FailedRun } from '../sim/failed-run.ts';
 import type { LoggedMessage } from '../sim/input-log.ts';
@@ -169,12 +170,13 @@ export class Slice {
     if (clause === undefined) return undefined;
     if (!isOwn(clause)) return this.#add('input', fact, step, distance + 1);
     const tests = (step.note ?? '').split(/, (?![^(]*\))/).filter((e) => !/^$|\bme\b/.test(e));
-    const counts = premises.filter((each) => tests.length > 0 && isCount(node, each));
+    // A condition on a count is the test for a quorum.
+    const counts = premises.filter((each) => tests.length > 0 && aggregates(node, each, ['count']));
     const negations = premises.filter((each) => tests.length === 0 && each.kind === 'absent');
     const reasons = [...[...counts, ...negations].map((each) => each.fact), ...tests];
     const because = reasons.length === 0 ? '' : `, as ${reasons.join(', ')}`;
     if (kind === 'send') return this.#addMessage(step, because, distance);
-    if (counts.length > 0 || !isOwn(reader)) {
+    if (counts.length > 0 || this.#isChoice(node, step) || !isOwn(reader)) {
       // A quorum is evaluated again in every tick, but only its first tick is news.
       const held = node.timelines[slotOf(node, step.relation ?? '')]?.ticksOf(step.values ?? []);
       const [since] = overlapping(held ?? [], { from: step.tick, to: step.tick + 1 });
@@ -185,6 +187,11 @@ export class Slice {
     const isReaction = effect?.atMs === step.atMs && premises.some((e) => e.kind === 'received');
     if (isReaction && !effect?.clauses.includes(clause)) effect?.clauses.push(clause);
     return undefined;
+  }
+
+  /** Checks whether a choice among facts, such as the greatest ballot, gave a failing fact's values. */
+  #isChoice(node: ReplayedNode, step: LazyStep): boolean {
+    return aggregates(node, step, ['min', 'max', 'choose']) && this.#share(step.fact) === 1;
   }
 
   /** The messages of a broadcast are one cause. */
@@ -323,8 +330,8 @@ function slotOf(node: ReplayedNode, relation: string): number {
   return node.layout.slotOf.get(relation) ?? standIn();
 }
 
-/** Whether a fact is the result of `count`. A condition on it is the test for a quorum. */
-function isCount({ role }: ReplayedNode, { clause }: LazyStep): boolean {
+/** Whether a fact is the result of one of these aggregates. */
+function aggregates({ role }: ReplayedNode, { clause }: LazyStep, names: readonly AggregateName[]) {
   const args = role.clauses.find(({ id }) => id === clause)?.head.args ?? [];
-  return args.some((arg) => arg.kind === 'aggregate' && arg.aggregate === 'count');
+  return args.some((arg) => arg.kind === 'aggregate' && names.includes(arg.aggregate));
 }

@@ -143,8 +143,9 @@ function partitionCauses(input: DiagnosisInput, subject: Subject, leaf: Leaf): r
   const busy = keyConflicts(subject, 'busy');
   const flags = flagCauses(input, subject, leaf);
   const found = [
-    ...(busy.length > 0 ? busy : keyConflicts(subject, 'all')),
+    // An idiom is no obstacle by itself, so the reason why its rule fails matters most.
     ...idiomRefusals(input, role),
+    ...(busy.length > 0 ? busy : keyConflicts(subject, 'all')),
     ...timerCauses(subject),
     // The initial fact of a counter is no further obstacle.
     ...(busy.length > 0 ? [] : initialCauses(subject)),
@@ -295,11 +296,15 @@ function otherRefusals({ checked, declined }: DiagnosisInput, role: Role): reado
   return [];
 }
 
-/** Returns the declaration of the first name that a reason quotes, or else that of the role. */
+/** Returns the clause that has the several names which a reason quotes, or else a declaration. */
 function spanOfReason(checked: Checked, role: Role, reason: string): Span {
   const { spans } = checked;
-  const name = /`(\w+)`/.exec(reason)?.[1] ?? '';
-  return spans.relation(role.name, name) ?? spans.channel(name) ?? roleSpan(checked, role);
+  const [name = '', ...others] = reason.match(/(?<=`)\w+(?=`)/g) ?? [];
+  const clause = role.clauses.find(
+    (each) => each.head.relation === name && others.every((read) => readsOf(each).includes(read)),
+  );
+  const head = clause && others.length > 0 ? spans.node(clause.head) : undefined;
+  return head ?? spans.relation(role.name, name) ?? spans.channel(name) ?? roleSpan(checked, role);
 }
 
 function roleSpan({ spans }: Checked, { name }: Role): Span {

@@ -5,7 +5,7 @@ import { type Component, referencesOf } from '../../language/analysis/component.
 import { headColumns } from '../../language/analysis/partitioning/copies.ts';
 import { atomsOf, type Clause, expressionsIn } from '../../language/ir/clause.ts';
 import { type Expression, subexpressions, variablesOf } from '../../language/ir/expression.ts';
-import { channelNamed } from '../../language/ir/schema.ts';
+import { channelNamed, isExternal } from '../../language/ir/schema.ts';
 import { membersOf } from '../../language/ir/size.ts';
 
 /** A column of a relation or channel, as `name column`. */
@@ -13,27 +13,35 @@ type Place = `${string} ${number}`;
 
 /**
  * Returns how to turn a role's protocol into a log, or null unless the role passes the payloads of its
- * clients on to several members, and never looks inside them.
+ * clients on to several members, and does not look inside them before that.
  */
 export function logHint(component: Component): string | null {
   const { program, clauses } = component;
   const read = new Set(clauses.flatMap((clause) => referencesOf(component, clause)));
   const requests = (program.workload?.commands ?? []).map(({ send }) => send);
-  const payloads = requests
-    .filter(({ relation }) => read.has(relation))
-    .flatMap(({ relation, args }) =>
-      args.flatMap((arg, column): Place[] =>
-        arg.kind === 'call' && arg.function === 'bytes' ? [`${relation} ${column}`] : [],
-      ),
-    );
-  const carriers = reachable(payloads, (place) => clauses.flatMap((each) => copiesIn(each, place)));
-  const isInspected = [...carriers].some((place) => clauses.some((each) => inspects(each, place)));
-  const isReplicated = [...carriers].some((place) => {
+  const filledBy = (isWanted: (arg: Expression) => boolean): readonly Place[] =>
+    requests
+      .filter(({ relation }) => read.has(relation))
+      .flatMap(({ relation, args }) =>
+        args.flatMap((arg, column): Place[] => (isWanted(arg) ? [`${relation} ${column}`] : [])),
+      );
+  const copies = (places: readonly Place[]): readonly Place[] => [
+    ...reachable(places, (place) => clauses.flatMap((each) => copiesIn(each, place))),
+  ];
+  const payloads = filledBy((arg) => arg.kind === 'call' && arg.function === 'bytes');
+  const isReplicated = (place: Place): boolean => {
     const channel = channelNamed(program, place.slice(0, place.indexOf(' ')));
-    return channel !== undefined && membersOf(program, channel.to) > 1 && !payloads.includes(place);
-  });
-  if (isInspected || !isReplicated) return null;
-  return `\`${component.role.name}\` only orders commands, and never looks inside them. Declare its protocol as a \`log\`, and your service as \`replicated by\` it. The search can then batch commands and give each group of keys its own log (docs/guides/write-a-log.md).`;
+    if (channel === undefined) return false;
+    const isInternal = !isExternal(program, channel.from) && !isExternal(program, channel.to);
+    return isInternal && membersOf(program, channel.to) > 1;
+  };
+  const ordering = copies(payloads).filter((place) => copies([place]).some(isReplicated));
+  const isInspected = ordering.some((place) => clauses.some((each) => inspects(each, place)));
+  // Members that get the key of a request by itself store by that key, and keep no log.
+  const keys = copies(filledBy((arg) => arg.kind === 'variable' && arg.name === 'key'));
+  const sendsKeys = keys.some((place) => isReplicated(place) && !ordering.includes(place));
+  if (ordering.length === 0 || isInspected || sendsKeys) return null;
+  return `\`${component.role.name}\` orders commands without looking inside them. Declare its protocol as a \`log\`, and your service as \`replicated by\` it. The search can then batch commands and give each group of keys its own log (docs/guides/write-a-log.md).`;
 }
 
 function variablesAt(clause: Clause, place: Place): readonly string[] {

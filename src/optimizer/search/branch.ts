@@ -141,10 +141,11 @@ function saturateBranch(
   { services, request, solver }: SearchContext,
 ): Promise<Saturated> {
   const { rules, limits, signal } = request;
-  // The search asks about guesses, and the slow strategies would spend minutes on a wrong one.
+  // The search asks about guesses, and a full attempt would spend minutes on a wrong one.
   const quick: Solver = {
     ...solver,
-    checkValidity: (query, options) => solver.checkValidity(query, { ...options, isQuick: true }),
+    checkValidity: (query, options) =>
+      solver.checkValidity(query, { ...options, isQuick: true, budgetShare: 1 / 8 }),
   };
   return saturateNormalized(normalized, {
     within: { egraph: services.egraph, branch: name },

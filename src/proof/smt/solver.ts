@@ -40,6 +40,8 @@ export interface ValidityOptions extends CheckOptions {
   readonly withCore?: boolean;
   /** True to try only the fastest strategy. */
   readonly isQuick?: boolean;
+  /** The part of the solver's budget that an attempt may use, from 0 to 1. The default is 1. */
+  readonly budgetShare?: number;
 }
 
 export interface Solver {
@@ -74,9 +76,14 @@ export function createSolver(options: SolverOptions = {}): Solver {
     check,
     checkMany: (obligations, checkOptions) =>
       Promise.all(obligations.map((obligation) => check(obligation, checkOptions))),
-    checkValidity: async (obligation, { signal, withCore = false, isQuick = false } = {}) => {
+    checkValidity: async (obligation, checkOptions = {}) => {
+      const { signal, withCore = false, isQuick = false, budgetShare = 1 } = checkOptions;
       for (const strategy of isQuick ? validityStrategies.slice(0, 1) : validityStrategies) {
-        const job = validityJob(obligation, { strategy, withCore, rlimit });
+        const job = validityJob(obligation, {
+          strategy,
+          withCore,
+          rlimit: Math.ceil(rlimit * budgetShare),
+        });
         const reply = await solve(job, { pool, cache, rlimit, signal });
         if (reply.kind === 'stopped') break;
         const validity = readValidity(obligation, reply);

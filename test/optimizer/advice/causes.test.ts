@@ -147,10 +147,22 @@ workload {
 `;
 
 test('a role that only orders opaque commands is told how to become a log', async () => {
-  const { suggestion, further = [] } = at((await planOf(ordering(''))).blocked, 0);
+  const { suggestion, reason } = at((await planOf(ordering(''))).blocked, 0);
   expect(suggestion).toContain('Declare its protocol as a `log`');
-  expect(further.map(({ reason }) => reason)).toContain(
+  expect(reason).toBe(
     'could not show that the work behind the counter can move: `slot` is on disk',
   );
   expect(at((await planOf(ordering(', size(x) > 0'))).blocked, 0).suggestion).toBeUndefined();
+});
+
+test('a retry that reads the work behind a counter is named, at its clause', async () => {
+  const retry = 'done@c(id) :~ order(c, id, _), !slot(_, c, id, _)';
+  const text = ordering('')
+    .replace('durable relation', `${retry}\n  relation`)
+    .replace('stable ', '');
+  const { reason, span } = at((await planOf(text)).blocked, 0);
+  expect(reason).toContain(
+    '`done` needs `order` from before the counter, and `slot` from behind it',
+  );
+  expect(span.start).toBe(text.indexOf(retry));
 });

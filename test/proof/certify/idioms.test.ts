@@ -3,7 +3,7 @@
  * certified step alike, and keeps the witness. The step is then wrong, and must be refused.
  */
 import { afterAll, describe, expect, test } from 'vitest';
-import { at } from '../../../src/base/assert.ts';
+import { at, invariant } from '../../../src/base/assert.ts';
 import { printProgram } from '../../../src/language/ir/print/program.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { load } from '../../engine/verify/support.ts';
@@ -62,6 +62,23 @@ describe('a resend timer', () => {
   ] as const)('that %s is refused', async ([, from, to, problem]) => {
     const step = await exampleStep('partition/co-hashing', 1);
     expect(await problemsWith(step, from, to)).toContain(problem);
+  });
+});
+
+describe('a timer that marks facts as old', () => {
+  test('is certified without an assumption', async () => {
+    const step = await exampleStep('partition/co-hashing', 2);
+    expect(await certify(step, solver)).toMatchObject({ status: 'certified', assumptions: [] });
+  });
+
+  test.for([
+    ['a mark suppresses an answer', 'get(c, k), cell(k, x)', 'get(c, k), cell(k, x), !old(k)'],
+    ['a firing erases marks', 'persist old', 'old(k) :+ old(k), !beat()'],
+    ['a mark is sent when it appears', ':~ beat(), old(k)', ':~ old(k)'],
+    ['marks have a key', 'relation old(k: int)', 'relation old(k: int) key ()'],
+  ] as const)('is refused if %s', async ([, from, to]) => {
+    const step = await exampleStep('partition/co-hashing', 2);
+    expect(await problemsWith(step, from, to)).toContain('changes `old`');
   });
 });
 
@@ -140,6 +157,32 @@ describe('a carried key', () => {
     const text = printProgram(step.after).replace('prepared@f(t, id)', 'prepared@f(t, 0)');
     expect((await certify(step, solver, text)).problems.join()).toContain('`prepared` has its key');
   });
+});
+
+describe('a key that is carried beside an id', () => {
+  test('assumes that an id names one request', async () => {
+    expect(await certify(await exampleStep('normalize/carry-key', 2), solver)).toMatchObject({
+      status: 'certified',
+      assumptions: ['a client gives each request (`claim`) its own `id`'],
+    });
+  });
+
+  test.for([
+    ['the id changes on the way', 'logged@b(c, id', 'logged@b(c, id + 1', '`logged` has its key'],
+    ['the key changes on the way', 'record@a(c, id, k', 'record@a(c, id, k + 1', 'has its key'],
+  ] as const)('is refused if %s', async ([, from, to, problem]) => {
+    const step = await exampleStep('normalize/carry-key', 2);
+    expect(await problemsWith(step, from, to)).toContain(problem);
+  });
+});
+
+test('a witness cannot name requests by other columns than a client and an id', async () => {
+  const step = await exampleStep('normalize/carry-key', 2);
+  const { argument } = step.witness;
+  invariant(argument.kind === 'carried-key', 'the rule has this argument');
+  const keyed = argument.keyed.map((each) => ({ ...each, by: each.by.toReversed() }));
+  const witness = { ...step.witness, argument: { ...argument, keyed } };
+  expect((await certify({ ...step, witness }, solver)).problems.join()).toContain('no client');
 });
 
 describe('a cut behind a counter', () => {

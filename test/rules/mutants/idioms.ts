@@ -57,6 +57,13 @@ workload {
 export const idiomMutants: readonly ConditionMutant[] = [
   {
     rule: 'decouple/counter',
+    without: 'only-numbers-cross',
+    program: numbering(`${adds}  absent@c(0) :~ add(c, _), !open(_, c)`),
+    commands: ['add(0, 1)', 'add(0, 2)'],
+    outcome: 'rejected: by-number',
+  },
+  {
+    rule: 'decouple/counter',
     without: 'by-number',
     program: numbering('added@c(n) :~ open(n, c), !open(n - 1, _)'),
     commands: ['add(0, 1)', 'add(0, 2)'],

@@ -97,9 +97,11 @@ export async function expectRandomPlansToRefine(crashes: 0 | 1, solver: Solver):
     `seed ${seed}: ${drawn} random plans of ${programs} programs; verified with ${crashes} crashes: ${list(verdicts)}; applied: ${list(applied)}\n`,
   );
   expect(verdicts.get('refines') ?? 0).toBeGreaterThan(programs);
-  // Passes run before the e-graph is built. fuzz.test.ts covers them.
+  // Passes run before the e-graph is built. fuzz.test.ts covers them. Tiny programs have no
+  // idioms, so plan-mutants.test.ts verifies the plans of those rules.
   for (const rule of rules) {
     const isInGraph = rule.kind !== 'equation' && rule.kind !== 'program';
-    if (isInGraph) expect(applied.get(rule.name) ?? 0, rule.name).toBeGreaterThan(0);
+    if (isInGraph && rule.seesThrough === undefined)
+      expect(applied.get(rule.name) ?? 0, rule.name).toBeGreaterThan(0);
   }
 }

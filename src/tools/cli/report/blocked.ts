@@ -11,6 +11,9 @@ import type { Stream } from '../terminal/terminal.ts';
 
 const indent = ' '.repeat(5);
 
+/** On one screen, the obstacles beyond these get only their line numbers. */
+const furtherReasonsMax = 4;
+
 /**
  * Lists blocked rewrites in at most `linesMax` lines. If they do not fit, the last ones are reduced
  * to their heading. The first is always complete.
@@ -23,6 +26,7 @@ export function blockedLines(
 ): readonly string[] {
   if (blocked.length === 0) return [];
   const { columns } = stream;
+  const reasonsMax = Number.isFinite(linesMax) ? furtherReasonsMax : linesMax;
   const title = wrap('Blocked rewrites, with gains over the original:', columns - 2);
   for (let complete = blocked.length; ; complete--) {
     const entries = blocked.flatMap((each, at) => {
@@ -31,7 +35,8 @@ export function blockedLines(
         return [truncate(`  ${at + 1}. ${placeOf(document, each, columns)}: ${heading}`, columns)];
       }
       const headingLines = wrap(`${at + 1}. ${heading}`, columns - 2, 3);
-      return [...headingLines.map((line) => `  ${line}`), ...detailLines(document, each, stream)];
+      const details = detailLines(document, each, stream, reasonsMax);
+      return [...headingLines.map((line) => `  ${line}`), ...details];
     });
     const lines = [...title.map((line) => `  ${line}`), ...entries];
     if (lines.length <= linesMax || complete === 1) return lines;
@@ -48,15 +53,20 @@ function detailLines(
   document: PlanDocument,
   blocked: BlockedRewrite,
   stream: Stream,
+  reasonsMax: number,
 ): readonly string[] {
   const { suggestion, further = [] } = blocked;
+  const explained = further.length > reasonsMax ? further.slice(0, reasonsMax - 1) : further;
+  const rest = further.slice(explained.length).map(({ line }) => line);
+  const lines = [...new Set(rest)].sort((a, b) => a - b).join(', ');
   const example = counterexampleText(blocked);
   return [
     ...obstacleLines(document, blocked, stream),
     ...(example === null ? [] : paragraph(example, stream)),
-    ...further.flatMap((each) =>
+    ...explained.flatMap((each) =>
       paragraph(`${placeOf(document, each, stream.columns)}: ${each.reason}.`, stream),
     ),
+    ...(lines === '' ? [] : paragraph(`More at lines ${lines} (--verbose says why).`, stream)),
     ...(suggestion === undefined ? [] : paragraph(suggestion, stream).map(stream.style.added)),
   ];
 }
