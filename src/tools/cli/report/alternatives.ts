@@ -2,6 +2,7 @@
 
 import { counted } from '../../../base/counted.ts';
 import { milliseconds, percent, rate } from '../../../base/figures.ts';
+import { isEarlyStop } from '../../../base/search-record.ts';
 import type { Alternative, FrontierPoint, PlanDocument } from '../../../language/plan/document.ts';
 import { maximizesThroughput } from '../../../language/plan/wording.ts';
 import { fitTable, indented, wrap } from '../terminal/layout.ts';
@@ -15,7 +16,7 @@ export function searchSummary(document: PlanDocument): string {
     gap === undefined ? '' : ` (another placement gains at most ${Math.ceil(100 * gap)} %)`;
   const faster = passedOver(document);
   const space = faster ? "within the model's error" : 'in the searched space';
-  const rank = optimal ? `optimal ${space}` : `the best found${doubt}`;
+  const rank = optimal && !isEarlyStop(search.stop) ? `optimal ${space}` : `the best found${doubt}`;
   if (faster) return `${rank}; passed over: ${rate(faster.throughput)} on ${faster.machines}`;
   const next = alternatives.find(({ deployment }) => deployment !== undefined);
   return next
