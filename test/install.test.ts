@@ -1,7 +1,7 @@
 /** Packs the package, installs it in an empty folder, and uses it there as the documents say. */
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -34,7 +34,8 @@ describe('the installed package', integration, () => {
     expect(run('node_modules/.bin/optimize', argv)).toMatch(/^paxos\.ir: \d\.\d\dx predicted/);
     const json = run('node_modules/.bin/compart', ['emit', 'plan.json', '--format', 'json']);
     const { original, plan }: PlanDocument = JSON.parse(json);
-    expect([original.machines, plan.machines]).toEqual([8, 20]);
+    const readme = readFileSync(join(root, 'README.md'), 'utf8');
+    expect(readme).toContain(`on ${plan.machines} machines (was ${original.machines})`);
   });
 
   test('runs the example of the library reference', () => {

@@ -163,6 +163,7 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
   },
   'partition/requests': {
     'one-receiver': 'a retry of `add` may reach the filter of another member',
+    'answers-wait': '`added` may be sent before its request has reached the filter',
   },
   'partition/co-hashing': {
     'keyed-inputs': 'the timer `beat` changes `cell` for all keys at once',

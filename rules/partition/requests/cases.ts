@@ -2,11 +2,12 @@
 
 import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
-const program = (size: string): string => `
+const program = ({ size = '', answerer = 'server' } = {}): string => `
 role client external
 role front {
   add@s(c, id, k) :~ write(c, id, k), server(s)
   get@s(c, id, k) :~ read(c, id, k), server(s)
+  ${answerer === 'front' ? 'added@c(id) :~ write(c, id, _)' : ''}
 }
 role server${size} sequential {
   relation lastId(c: client, id: int) key (c)
@@ -19,7 +20,7 @@ role server${size} sequential {
   total(k, n + 1) :+ fresh(_, _, k), total(k, n)
   total(k, 1) :+ fresh(_, _, k), !total(k, _)
   total(k, n) :+ total(k, n), !fresh(_, _, k)
-  added@c(id) :~ add(c, id, _)
+  ${answerer === 'server' ? 'added@c(id) :~ add(c, id, _)' : ''}
   sum@c(id, n) :~ get(c, id, k), total(k, n)
   sum@c(id, 0) :~ get(c, id, k), !total(k, _)
 }
@@ -27,7 +28,7 @@ channel write(c: client, id: int, k: int): client -> front
 channel read(c: client, id: int, k: int): client -> front
 channel add(c: client, id: int, k: int): front -> server
 channel get(c: client, id: int, k: int): front -> server
-channel added(id: int): server -> client
+channel added(id: int): ${answerer} -> client
 channel sum(id: int, n: int): server -> client
 workload {
   issue write(me, id, key) to front until added(id)
@@ -39,6 +40,9 @@ workload {
 `;
 
 export const examples: Examples = {
-  fires: [{ program: program(''), role: 'server' }],
-  rejects: [{ program: program('[2]'), role: 'server', condition: 'one-receiver' }],
+  fires: [{ program: program(), role: 'server' }],
+  rejects: [
+    { program: program({ size: '[2]' }), role: 'server', condition: 'one-receiver' },
+    { program: program({ answerer: 'front' }), role: 'server', condition: 'answers-wait' },
+  ],
 };

@@ -4,7 +4,10 @@ import { defined } from '../../../src/base/assert.ts';
 import { canonicalJson } from '../../../src/base/digest.ts';
 import { reachable } from '../../../src/base/graph.ts';
 import { quotedList } from '../../../src/base/quoted.ts';
-import { requestPartitionings } from '../../../src/language/analysis/partitioning/requests.ts';
+import {
+  answeredEarly,
+  requestPartitionings,
+} from '../../../src/language/analysis/partitioning/requests.ts';
 import { type Clause, derivedFrom, expressionsIn } from '../../../src/language/ir/clause.ts';
 import { type Expression, subexpressions } from '../../../src/language/ir/expression.ts';
 import type { Requests } from '../../../src/language/ir/requests.ts';
@@ -57,6 +60,16 @@ const oneReceiver: Condition = {
   },
 };
 
+/** A client that has its answer may go on, so its request must have reached the filter by then. */
+const answersWait: Condition = {
+  name: 'answers-wait',
+  holds: (match) => {
+    const early = answeredEarly(asComponent(keyedView(match.site)), requestsOf(match));
+    if (early === null) return yes();
+    return no(`\`${early}\` may be sent before its request has reached the filter`);
+  },
+};
+
 function selectsMember({ body }: Clause): boolean {
   const usesMe = (each: Expression): boolean =>
     each.kind === 'me' || subexpressions(each).some(usesMe);
@@ -77,10 +90,11 @@ function selectsMember({ body }: Clause): boolean {
  * later one of its client. The certificate lists both assumptions.
  *
  * The conditions are those of `partition/co-hashing`, but only the certificate checker decides
- * whether facts meet. One more excludes this counterexample:
+ * whether facts meet. Two more exclude these counterexamples:
  *
  * - `one-receiver`: a client retries `put(1)` at a second member, gets its answer, and sends
  *   `put(2)` to the first. There the original drops the late `put(1)`, and a partition executes it.
+ * - `answers-wait`: a proxy answers `put(1)` at once, and `put(2)` overtakes it. The same happens.
  */
 export const partitionRequests: RefinementRule = refinement({
   name: 'partition/requests',
@@ -89,7 +103,7 @@ export const partitionRequests: RefinementRule = refinement({
     "if a request has one key, and first arrives before its client's later ones, then the filter of its partition decides as the original's does",
   seesThrough: 'all facts of a request follow its key',
   choose: partitionings,
-  where: [onKeyedPart(routableInputs), keepsOrder, ownMessagesStay, oneReceiver],
+  where: [onKeyedPart(routableInputs), keepsOrder, ownMessagesStay, oneReceiver, answersWait],
   keepsBatches: true,
   witness: (match) => ({
     kind: 'partition',

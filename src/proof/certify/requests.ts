@@ -169,7 +169,7 @@ export class RequestArgument implements Unshared {
     for (const name of filter.tables) this.#claimTable(related, name);
     this.#claimLatest(related, filter);
     proof.assume(
-      `clients await each answer, so a request first reaches \`${member}\` before their later ones`,
+      `clients await each answer, and a request first reaches \`${member}\` before their later ones`,
     );
     if (isDurable(this.#role, filter.latest)) return;
     proof.assume(`after a restart of \`${member}\`, no old request arrives behind a later one`);

@@ -54,6 +54,13 @@ workload {
 }
 `;
 
+/** The front answers at once, so the client's next request may overtake this one. */
+const hasty = filtering
+  .replace('role front {', 'role front {  accepted@c(id) :~ write(c, id, _)')
+  .replace('server[2]', 'server')
+  .replace('workload', 'channel accepted(id: int): front -> client  workload')
+  .replace('until added(id, _)', 'until accepted(id)');
+
 export const idiomMutants: readonly ConditionMutant[] = [
   {
     rule: 'decouple/counter',
@@ -98,6 +105,13 @@ export const idiomMutants: readonly ConditionMutant[] = [
     rule: 'partition/requests',
     without: 'one-receiver',
     program: filtering,
+    commands: ['write(0, 1, 1)', 'write(0, 2, 2)'],
+    outcome: 'violated',
+  },
+  {
+    rule: 'partition/requests',
+    without: 'answers-wait',
+    program: hasty,
     commands: ['write(0, 1, 1)', 'write(0, 2, 2)'],
     outcome: 'violated',
   },

@@ -22,6 +22,7 @@ import type { DuplicateFilter, RequestHolder, Requests } from '../../ir/requests
 import { channelNamed } from '../../ir/schema.ts';
 import {
   type Component,
+  componentOfRole,
   derivations,
   interfaceOf,
   namesOf,
@@ -61,13 +62,40 @@ export const requestPartitionings: (component: Component) => readonly RequestPar
 export function issuedRequests({ workload }: Program): readonly Place[] {
   const places = (workload?.commands ?? []).map(({ send: { relation, args } }) => {
     const client = args.findIndex(({ kind }) => kind === 'me');
-    const id = args.findIndex((arg) => arg.kind === 'variable' && arg.name === 'id');
-    return { role: null, name: relation, terms: [client, id] };
+    return { role: null, name: relation, terms: [client, args.findIndex(isRequestId)] };
   });
   return [...groupBy(places, ({ name }) => name).values()].flatMap((same) => {
     const isAlike = new Set(same.map(canonicalJson)).size === 1;
     return isAlike && !at(same, 0).terms.includes(-1) ? same.slice(0, 1) : [];
   });
+}
+
+const isRequestId = (arg: Expression): boolean => arg.kind === 'variable' && arg.name === 'id';
+
+/**
+ * Returns an answer that may be sent before its request has reached the filter, or null. An answer
+ * waits if all its clauses copy the id from the filter's arrivals, or from requests that bypass it.
+ */
+export function answeredEarly(component: Component, { holders, filter }: Requests): string | null {
+  if (filter === null) return null;
+  const { program } = component;
+  const roles = program.roles.map(({ name }) => componentOfRole(program, name));
+  const arrivals = holders
+    .filter(({ name }) => filter.arrivals.includes(name))
+    .map(({ name, id }): Place => ({ role: ownerOf(component, name), name, terms: [id] }));
+  const issued = issuedRequests(program).map((each) => ({ ...each, terms: each.terms.slice(1) }));
+  const bypassing = issued.filter((request) => {
+    const others = issued.filter((each) => each !== request);
+    const copies = copiesOf(roles, others).map(canonicalJson);
+    return arrivals.every((each) => copies.includes(canonicalJson(each)));
+  });
+  const waiting = copiesOf(roles, [...arrivals, ...bypassing]);
+  const early = program.workload?.commands.find(({ send, until }) => {
+    const id = until.args.findIndex(isRequestId);
+    const waits = waiting.some(({ name, terms }) => name === until.relation && terms[0] === id);
+    return !waits && bypassing.every(({ name }) => name !== send.relation);
+  });
+  return early?.until.relation ?? null;
 }
 
 /** Returns the sending clauses of the other roles. They may pass a request on, as a proxy does. */
@@ -253,7 +281,7 @@ function filterOf(
   const arrived = [...holdersFrom(component, arrivals).keys()];
   const affected = reachable(tables, (name) => derivedFrom(clauses, name));
   const replies = (program.workload?.commands ?? []).flatMap(({ until: { relation, args } }) => {
-    const id = args.findIndex((arg) => arg.kind === 'variable' && arg.name === 'id');
+    const id = args.findIndex(isRequestId);
     return affected.has(relation) && id >= 0 ? [{ channel: relation, id }] : [];
   });
   return {
