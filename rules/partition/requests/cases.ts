@@ -2,7 +2,15 @@
 
 import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
-const program = ({ size = '', answerer = 'server' } = {}): string => `
+const named = `
+  old(c, id) :- add(c, id, _), lastId(c, l), id <= l
+  fresh(c, id, k) :- add(c, id, k), !old(c, id)`;
+
+const inlined = `
+  fresh(c, id, k) :- add(c, id, k), lastId(c, l), id > l
+  fresh(c, id, k) :- add(c, id, k), !lastId(c, _)`;
+
+const program = ({ size = '', answerer = 'server', filter = named } = {}): string => `
 role client external
 role front {
   add@s(c, id, k) :~ write(c, id, k), server(s)
@@ -12,9 +20,7 @@ role front {
 role server${size} sequential {
   relation lastId(c: client, id: int) key (c)
   relation total(k: int, n: int) key (k)
-
-  old(c, id) :- add(c, id, _), lastId(c, l), id <= l
-  fresh(c, id, k) :- add(c, id, k), !old(c, id)
+  ${filter}
   lastId(c, id) :+ fresh(c, id, _)
   lastId(c, id) :+ lastId(c, id), !fresh(c, _, _)
   total(k, n + 1) :+ fresh(_, _, k), total(k, n)
@@ -40,7 +46,10 @@ workload {
 `;
 
 export const examples: Examples = {
-  fires: [{ program: program(), role: 'server' }],
+  fires: [
+    { program: program(), role: 'server' },
+    { program: program({ filter: inlined }), role: 'server' },
+  ],
   rejects: [
     { program: program({ size: '[2]' }), role: 'server', condition: 'one-receiver' },
     { program: program({ answerer: 'front' }), role: 'server', condition: 'answers-wait' },

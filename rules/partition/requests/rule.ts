@@ -4,6 +4,7 @@ import { defined } from '../../../src/base/assert.ts';
 import { canonicalJson } from '../../../src/base/digest.ts';
 import { reachable } from '../../../src/base/graph.ts';
 import { quotedList } from '../../../src/base/quoted.ts';
+import { componentOfRole } from '../../../src/language/analysis/component.ts';
 import {
   answeredEarly,
   requestPartitionings,
@@ -64,7 +65,9 @@ const oneReceiver: Condition = {
 const answersWait: Condition = {
   name: 'answers-wait',
   holds: (match) => {
-    const early = answeredEarly(asComponent(keyedView(match.site)), requestsOf(match));
+    // The view lacks the other components of the role, and one of them may send the answer.
+    const whole = componentOfRole(match.base, match.site.role.name);
+    const early = answeredEarly(whole, requestsOf(match));
     if (early === null) return yes();
     return no(`\`${early}\` may be sent before its request has reached the filter`);
   },

@@ -16,7 +16,12 @@ import {
   plainArguments,
   presentAtoms,
 } from '../../language/ir/clause.ts';
-import { type Keys, type KeyTerm, keyColumn } from '../../language/ir/partition-key.ts';
+import {
+  columnsOfKey,
+  type Keys,
+  type KeyTerm,
+  keyColumn,
+} from '../../language/ir/partition-key.ts';
 import type { Role } from '../../language/ir/program.ts';
 import type { DuplicateFilter, RequestHolder, Requests } from '../../language/ir/requests.ts';
 import {
@@ -26,6 +31,7 @@ import {
   roleNamed,
   visibleIn,
 } from '../../language/ir/schema.ts';
+import { hasLattice, plainColumns } from '../../language/ir/type.ts';
 import { uninterpreted } from '../prove/encode/sorts.ts';
 import * as smt from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
@@ -184,9 +190,14 @@ export class RequestArgument implements Unshared {
     return of;
   }
 
-  #requestIn(tick: Tick, name: string): (fact: Fact) => Request {
+  #holder(name: string): RequestHolder {
     const holder = this.#requests.holders.find((each) => each.name === name);
     demand(holder !== undefined, `\`${name}\` names no request`);
+    return holder;
+  }
+
+  #requestIn(tick: Tick, name: string): (fact: Fact) => Request {
+    const holder = this.#holder(name);
     const client = tick.columns(name)[holder.client]?.type;
     const isClient = client?.kind === 'id' && isExternal(tick.program, client.role);
     demand(isClient, `\`${name}\` names no client`);
@@ -289,15 +300,12 @@ export class RequestArgument implements Unshared {
       return smt.implies(arrives(request), smt.or([BEFORE.hasArrived(request), smt.and(isNext)]));
     });
     const tables = filter.tables.flatMap((name) => {
-      const source = { kind: 'atom', relation: name, delayMs: 0 } as const;
-      const table: Table = {
-        original: original.facts(name),
-        partitions: (partition) => defined(this.own(source, partition), 'it is a table'),
-      };
+      const table = this.#table(original, name);
       // Only `:+` clauses derive a table, so its facts were on disk when the tick began.
-      const onDisk = original.read({ ...source, kind: 'stable' });
+      const onDisk = original.read({ kind: 'stable', relation: name, delayMs: 0 });
       return [
         this.#agrees(original, name, table, BEFORE),
+        ...this.#hasOneId(original, name, table),
         ...(name === filter.latest ? [this.#coversArrived(original, name, table)] : []),
         {
           text: `\`${name}\` is stable`,
@@ -314,6 +322,37 @@ export class RequestArgument implements Unshared {
       })),
       ...tables,
     ];
+  }
+
+  #table(original: Tick, name: string): Table {
+    const source = { kind: 'atom', relation: name, delayMs: 0 } as const;
+    return {
+      original: original.facts(name),
+      partitions: (partition) => defined(this.own(source, partition), 'it is a table'),
+    };
+  }
+
+  /**
+   * A filter may accept a request if `last(c, l), id > l` or if `!last(c, _)`. That is right only if
+   * a client has one id. Other filters do without this part of the relation.
+   */
+  #hasOneId(tick: Tick, name: string, { original, partitions }: Table): readonly Statement[] {
+    const idColumn = at(columnsOfKey(this.#holder(name).id), 0);
+    const testsForNoRow = this.#role.clauses
+      .flatMap(({ body }) => body.flatMap((each) => (each.kind === 'negated' ? each.atom : [])))
+      .some(({ relation, args }) => relation === name && at(args, idColumn).kind === 'wildcard');
+    if (name !== this.#requests.filter?.latest || !testsForNoRow) return [];
+    const [sorts, requestIn] = [tick.sorts(name), this.#requestIn(tick, name)];
+    const holds = (rows: FactSet): Formula =>
+      all(sorts, (one) =>
+        all(sorts, (other) => {
+          const [first, second] = [requestIn(one), requestIn(other)];
+          const areRivals = [rows(one), rows(other), smt.equal(at(first, 0), at(second, 0))];
+          return smt.implies(smt.and(areRivals), smt.equal(at(first, 1), at(second, 1)));
+        }),
+      );
+    const formula = smt.and([holds(original), allIntegers((each) => holds(partitions(each)))]);
+    return [{ text: `\`${name}\` has one id for each client`, formula }];
   }
 
   #arrived({ arrived, arrivals, tables }: DuplicateFilter): readonly string[] {
@@ -391,8 +430,12 @@ export class RequestArgument implements Unshared {
       original: kept(original),
       partitions: (partition) => kept(at(ticks, 0)(partition)),
     };
-    const { text: title, formula: goal } = this.#agrees(original, name, next, AFTER);
-    this.#step.proof.claim({ lemma: 'requests', title, goal, given });
+    const columns = original.columns(name);
+    const isMergedByClient = hasLattice(columns) && plainColumns(columns).length === 1;
+    const oneId = isMergedByClient ? [] : this.#hasOneId(original, name, next);
+    for (const { text, formula } of [this.#agrees(original, name, next, AFTER), ...oneId]) {
+      this.#step.proof.claim({ lemma: 'requests', title: text, goal: formula, given });
+    }
   }
 
   /** These claims preserve `#coversArrived`. A new request is the latest, so its home gets its row too. */
@@ -421,6 +464,7 @@ export class RequestArgument implements Unshared {
         lemma: 'requests',
         title: `\`${name}\` forgets a request only for a later one`,
         goal,
+        given: this.#hasOneId(original, name, this.#table(original, name)),
       });
     }
     const goal = all(this.#requestSorts(original, name), (request) =>
@@ -471,10 +515,7 @@ export class RequestArgument implements Unshared {
 
   /** A merge must keep the row with the greatest id. Only the id's column may be a lattice. */
   #checkMerge(tick: Tick, name: string): void {
-    const { id } = defined(
-      this.#requests.holders.find((each) => each.name === name),
-      'a holder',
-    );
+    const { id } = this.#holder(name);
     for (const [column, { type }] of tick.columns(name).entries()) {
       if (type.kind !== 'lattice') continue;
       const first = { kind: 'component', of: keyColumn(column), index: 0 };

@@ -106,6 +106,19 @@ describe('a duplicate filter', () => {
     await problemsWith(await exampleStep('partition/requests', 0), from, to);
   });
 
+  test('is certified with the same assumptions if its helper is inlined', async () => {
+    const step = await exampleStep('partition/requests', 1);
+    const named = await certify(await exampleStep('partition/requests', 0), solver);
+    const { assumptions } = named;
+    expect(await certify(step, solver)).toMatchObject({ status: 'certified', assumptions });
+  });
+
+  test('is refused if it is inlined, and keeps earlier ids', soak, async () => {
+    const step = await exampleStep('partition/requests', 1);
+    const problems = await problemsWith(step, 'lastId(c, id), !fresh(c, _, _)', 'lastId(c, id)');
+    expect(problems).toContain('one id for each client');
+  });
+
   test('is refused if the front gives one request two keys', soak, async () => {
     const step = await exampleStep('partition/requests', 0);
     const add = 'add@s(c, id, k) :~ write(c, id, k), server(s)';
