@@ -453,19 +453,28 @@ export class RequestArgument implements Unshared {
       return some(sorts, this.#covering(tick, name, withAnyValues, request));
     };
     const kept = (tick: Tick): FactSet => union(tick.derivations('next', name));
+    const given = this.#hasOneId(original, name, this.#table(original, name));
+    const title = `\`${name}\` forgets a request only for a later one`;
     for (const tick of [original, at(ticks, 0)(PARTITION)]) {
-      const goal = all(tick.sorts(name), (row) =>
-        smt.implies(
-          tick.facts(name)(row),
-          isCovered(tick, kept(tick), this.#requestIn(tick, name)(row)),
+      const [sorts, requestIn] = [tick.sorts(name), this.#requestIn(tick, name)];
+      const forEachRow = (holds: (request: Request) => Formula): Formula =>
+        all(sorts, (row) => smt.implies(tick.facts(name)(row), holds(requestIn(row))));
+      const keptFor = (request: Request, row: Fact): Formula =>
+        smt.and([kept(tick)(row), smt.equal(at(requestIn(row), 0), at(request, 0))]);
+      const keepsSome = forEachRow((request) => some(sorts, (row) => keptFor(request, row)));
+      const keepsNoEarlier = forEachRow((request) =>
+        all(sorts, (row) =>
+          smt.implies(keptFor(request, row), smt.atMost(at(request, 1), at(requestIn(row), 1))),
         ),
       );
-      proof.claim({
-        lemma: 'requests',
-        title: `\`${name}\` forgets a request only for a later one`,
-        goal,
-        given: this.#hasOneId(original, name, this.#table(original, name)),
-      });
+      // The solver gives up on one claim that needs both the hypothesis and an existential goal.
+      if (given.length > 0) {
+        proof.claim({ lemma: 'requests', title, goal: keepsSome });
+        proof.claim({ lemma: 'requests', title, goal: keepsNoEarlier, given });
+      } else {
+        const goal = forEachRow((request) => isCovered(tick, kept(tick), request));
+        proof.claim({ lemma: 'requests', title, goal });
+      }
     }
     const goal = all(this.#requestSorts(original, name), (request) =>
       smt.implies(
