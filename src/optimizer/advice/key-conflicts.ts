@@ -5,7 +5,7 @@
  * that contradicts the ones before it.
  *
  * The analysis is incomplete: facts that share no column may still never meet in a run. Only an
- * `index` and an aggregate without groups are certain obstacles. The others say "could not show".
+ * operator over all keys is a certain obstacle. The others say "could not show".
  */
 
 import { at } from '../../base/assert.ts';
@@ -48,7 +48,7 @@ export function keyConflicts(whole: Subject, scope: 'busy' | 'all'): readonly Ca
   const all = coLocationTerms(component, inferDependencies(component.program));
   const terms = scope === 'all' ? all : all.flatMap((each) => busyPart(subject, each));
   const constraints = terms.map((each) => resolveCoLocation(each, new Map()));
-  const global = constraints.flatMap(({ clause }) => globalOperator(subject, clause));
+  const global = constraints.flatMap((constraint) => globalOperator(subject, constraint));
   if (global.length === 0 && keyColumns(withKeyFunctions(component, terms)) !== null) return [];
   const globalClauses = new Set(global.map(({ clause }) => clause));
   const keyless = constraints.filter(
@@ -102,8 +102,8 @@ function isConstant({ profile }: Subject, channel: string, column: number): bool
   return profile.keys[channel]?.[column]?.distinct === 1;
 }
 
-/** Reports an `index`, or an aggregate without groups. Both need all facts in one place. */
-function globalOperator(subject: Subject, clause: Clause): readonly Conflict[] {
+/** Reports an `index`, an aggregate without groups, or a lone test that a relation is empty. */
+function globalOperator(subject: Subject, { clause, atoms }: CoLocation): readonly Conflict[] {
   const { head } = clause;
   const name = quoted(subject, head.relation);
   const conflict = (kind: Conflict['kind'], reason: string): readonly Conflict[] => [
@@ -115,7 +115,14 @@ function globalOperator(subject: Subject, clause: Clause): readonly Conflict[] {
   if (head.args.length > 0 && head.args.every(({ kind }) => kind === 'aggregate')) {
     return conflict('total', `${name} aggregates the facts of all keys into one value`);
   }
-  return [];
+  const absent = clause.body.find((each) => each.kind === 'negated')?.atom;
+  if (absent === undefined || atoms.length !== 1 || absent.relation !== at(atoms, 0).relation)
+    return [];
+  if (absent.args.length === 0 || absent.args.some(({ kind }) => kind !== 'wildcard')) return [];
+  return conflict(
+    'total',
+    `${name} tests that ${quoted(subject, absent.relation)} is empty, across all keys`,
+  );
 }
 
 /** Bisects for the longest prefix of the constraints that has a key, and explains the next one. */

@@ -79,6 +79,12 @@ test('a clause that commands do not trigger is a lesser cause', async () => {
   expect(await conflicts(rare, 'all')).toHaveLength(1);
 });
 
+test('a test that a relation is empty is a cause, although no two facts meet', async () => {
+  expect(await conflicts('done@c(0) :~ !cell(_, _), client(c)', 'all')).toEqual([
+    'done@c(0): `done` tests that `cell` is empty, across all keys',
+  ]);
+});
+
 test('the link between two halves is named, and so is the lack of a second half', async () => {
   const unlinked = twoServices.replace('noted@c(n) :~ beat(), ', 'noted@c(n) :~ ');
   const joined = unlinked.replace('noted@c(n) :~ ', 'noted@c(n) :~ ask(c, _), asks(c, _), ');
