@@ -78,7 +78,7 @@ export async function tryEdits(
     if (plan === null) continue;
     if (plan.plan.predicted.throughput > throughputMin) {
       for (const id of ids) paying.add(id);
-      const breaks = newViolation(context, result.edited.program);
+      const breaks = brokenBy(context, result.edited.program);
       trials.push({ ...suspect, edits: result.applied, plan, breaks });
       continue;
     }
@@ -113,21 +113,44 @@ const faultSets: readonly (readonly FaultName[])[] = [
   ['loss', 'duplicate', 'reorder'],
 ];
 
+/**
+ * Commands rarely meet on one of the workload's many keys, so the runs are repeated with fewer. With
+ * very few, later commands overwrite the damage before the run ends.
+ */
+const keyLimits = [Number.POSITIVE_INFINITY, 30, 3];
+
 /** Tests whether the protocol needs the guarantee that an edit gives up. Passing is no proof. */
-function newViolation(context: TrialContext, edited: Program): string | null {
+function brokenBy(context: TrialContext, edited: Program): string | null {
+  const original = context.checked.program;
+  for (const keys of new Set(keyLimits.map((max) => Math.min(max, edited.workload?.keys ?? 1)))) {
+    const withKeys = ({ workload, ...rest }: Program): Program => ({
+      ...rest,
+      workload: workload && { ...workload, keys },
+    });
+    const violated = newViolation(context, withKeys(original), withKeys(edited));
+    if (violated !== null) return violated;
+  }
+  return null;
+}
+
+function newViolation(context: TrialContext, original: Program, edited: Program): string | null {
   const violations = (program: Program): readonly string[] =>
     faultSets.flatMap((faults) => violationsIn(program, faults, context));
   const found = violations(edited);
-  const before = found.length === 0 ? [] : violations(context.checked.program);
+  const before = found.length === 0 ? [] : violations(original);
   const violated = found.find((each) => !before.includes(each));
-  return violated ?? (stallsOnlyAfterEdit(context, edited) ? 'liveness' : null);
+  return violated ?? (stallsOnlyAfterEdit(context, original, edited) ? 'liveness' : null);
 }
 
 /** A lost message that nobody sends again is rare, so liveness needs longer runs, and several. */
 const liveness = { runs: [0, 1, 2], commands: 300, retryMs: 500 };
 
 /** Clients that never retry stall in any program, so the runs are repeated with clients that do. */
-function stallsOnlyAfterEdit({ checked, seed, functions }: TrialContext, edited: Program): boolean {
+function stallsOnlyAfterEdit(
+  { seed, functions }: TrialContext,
+  original: Program,
+  edited: Program,
+): boolean {
   const withRetries = ({ workload, ...rest }: Program): Program => ({
     ...rest,
     workload: workload && { ...workload, retryMs: workload.retryMs ?? liveness.retryMs },
@@ -145,9 +168,7 @@ function stallsOnlyAfterEdit({ checked, seed, functions }: TrialContext, edited:
   const variants =
     edited.workload?.retryMs === null ? [withRetries, (same: Program) => same] : [withRetries];
   return variants.some((variant) =>
-    liveness.runs.some(
-      (run) => !isLive(variant(edited), run) && isLive(variant(checked.program), run),
-    ),
+    liveness.runs.some((run) => !isLive(variant(edited), run) && isLive(variant(original), run)),
   );
 }
 

@@ -11,10 +11,12 @@ import { canonicalJson } from '../../base/digest.ts';
 import { reachable } from '../../base/graph.ts';
 import { quotedList } from '../../base/quoted.ts';
 import {
+  type Atom,
   derivedFrom,
   namesReadBy,
   plainArguments,
   presentAtoms,
+  withProjections,
 } from '../../language/ir/clause.ts';
 import {
   columnsOfKey,
@@ -57,7 +59,7 @@ import {
   type RelatedTicks,
   type Unshared,
 } from './product.ts';
-import { covered, demand, type Statement } from './proof.ts';
+import { covered, demand, type Premise, type Statement } from './proof.ts';
 import { oldChannel, type Step, unwatched } from './rewrite.ts';
 import {
   arbitraryTick,
@@ -337,10 +339,14 @@ export class RequestArgument implements Unshared {
    * a client has one id. Other filters do without this part of the relation.
    */
   #hasOneId(tick: Tick, name: string, { original, partitions }: Table): readonly Statement[] {
-    const idColumn = at(columnsOfKey(this.#holder(name).id), 0);
+    const names = withProjections(this.#role.clauses, name);
+    const ignoresId = ({ relation, args }: Atom): boolean => {
+      const holder = this.#requests.holders.find((each) => each.name === relation);
+      return holder === undefined || at(args, at(columnsOfKey(holder.id), 0)).kind === 'wildcard';
+    };
     const testsForNoRow = this.#role.clauses
       .flatMap(({ body }) => body.flatMap((each) => (each.kind === 'negated' ? each.atom : [])))
-      .some(({ relation, args }) => relation === name && at(args, idColumn).kind === 'wildcard');
+      .some((atom) => names.has(atom.relation) && ignoresId(atom));
     if (name !== this.#requests.filter?.latest || !testsForNoRow) return [];
     const [sorts, requestIn] = [tick.sorts(name), this.#requestIn(tick, name)];
     const holds = (rows: FactSet): Formula =>
@@ -453,6 +459,11 @@ export class RequestArgument implements Unshared {
       return some(sorts, this.#covering(tick, name, withAnyValues, request));
     };
     const kept = (tick: Tick): FactSet => union(tick.derivations('next', name));
+    // A partition faults only where the original does (`noNewFaults`).
+    const text = `no clause of \`${baseRole(before, this.#role.name)}\` overflows or faults`;
+    const noFault = (tick: Tick) => (): readonly Premise[] => [
+      { text, formula: smt.not(smt.or(tick.faults())), standing: 'assumed' },
+    ];
     const given = this.#hasOneId(original, name, this.#table(original, name));
     const title = `\`${name}\` forgets a request only for a later one`;
     for (const tick of [original, at(ticks, 0)(PARTITION)]) {
@@ -467,13 +478,14 @@ export class RequestArgument implements Unshared {
           smt.implies(keptFor(request, row), smt.atMost(at(request, 1), at(requestIn(row), 1))),
         ),
       );
+      const claim = { lemma: 'requests', title, premises: noFault(tick) };
       // The solver gives up on one claim that needs both the hypothesis and an existential goal.
       if (given.length > 0) {
-        proof.claim({ lemma: 'requests', title, goal: keepsSome });
-        proof.claim({ lemma: 'requests', title, goal: keepsNoEarlier, given });
+        proof.claim({ ...claim, goal: keepsSome });
+        proof.claim({ ...claim, goal: keepsNoEarlier, given });
       } else {
         const goal = forEachRow((request) => isCovered(tick, kept(tick), request));
-        proof.claim({ lemma: 'requests', title, goal });
+        proof.claim({ ...claim, goal });
       }
     }
     const goal = all(this.#requestSorts(original, name), (request) =>
@@ -484,17 +496,11 @@ export class RequestArgument implements Unshared {
         ),
       ),
     );
-    const text = `no clause of \`${baseRole(before, this.#role.name)}\` overflows or faults`;
-    const noFault = {
-      text,
-      formula: smt.not(smt.or(original.faults())),
-      standing: 'assumed',
-    } as const;
     proof.claim({
       lemma: 'requests',
       title: `\`${name}\` records every new request`,
       goal,
-      premises: () => [noFault],
+      premises: noFault(original),
     });
   }
 

@@ -5,7 +5,14 @@ import { defined } from '../../../src/base/assert.ts';
 import { readPlan, writePlan } from '../../../src/index.ts';
 import { applyReplacements } from '../../../src/language/plan/changes.ts';
 import { soak } from '../../support/tiers.ts';
-import { broadcast, needsOrder, needsResends, store, twoServices } from './programs.ts';
+import {
+  broadcast,
+  needsOrder,
+  needsOrderPerKey,
+  needsResends,
+  store,
+  twoServices,
+} from './programs.ts';
 import { planOf } from './support.ts';
 
 /** Follows the suggestion that begins with `start`, and returns the text under its carets. */
@@ -89,6 +96,12 @@ test('an edit that breaks an invariant in a simulation is not suggested', soak, 
   expect(blocked).toMatchObject([{ role: 'server', basis: 'bound' }]);
   expect(blocked[0]?.reason).toContain('a simulated run violates the invariant `inOrder`');
   expect(blocked[0]?.suggestion).toBeUndefined();
+});
+
+test('an edit that harms only commands with the same key is not suggested', soak, async () => {
+  const { blocked } = await planOf(needsOrderPerKey);
+  expect(blocked.filter(({ edits }) => edits !== undefined)).toEqual([]);
+  expect(blocked[0]?.reason).toContain('a simulated run violates liveness');
 });
 
 test('an edit that leaves a command unanswered under loss is not suggested', soak, async () => {

@@ -122,6 +122,36 @@ workload {
 }
 `;
 
+/** Its replicas agree only if they get the writes to a key in one order. Such writes are rare. */
+export const needsOrderPerKey = `function work(x: int): int extern cost 40
+
+role client external
+role front {
+  put@s(c, id, k) :~ write(c, id, k), server(s)
+}
+role server sequential {
+  copy@r(k, work(id)) :~ put(_, id, k), replica(r)
+  done@c(id) :~ put(c, id, _)
+}
+role replica[2] sequential {
+  cell(k, x) :+ copy(k, x)
+  cell(k, x) :+ cell(k, x), !copy(k, _)
+}
+
+channel write(c: client, id: int, k: int): client -> front reliable
+channel put(c: client, id: int, k: int): front -> server reliable
+channel copy(k: int, x: int): server -> replica reliable ordered
+channel done(id: int): server -> client reliable
+
+eventually agree: cell@a(k, x), cell@b(k, y) => x == y
+
+workload {
+  issue write(me, id, key) to front until done(id)
+  keys 1000000
+  clients 8
+}
+`;
+
 /** A server that must resend until it gets through. Its timer also sends a reliable message. */
 export const needsResends = `function work(x: int): int extern cost 40
 

@@ -7,11 +7,11 @@ import { at } from '../../../base/assert.ts';
 import { repeatUntilStable } from '../../../base/collections.ts';
 import { canonicalJson } from '../../../base/digest.ts';
 import { type Atom, type Clause, widthOf } from '../../ir/clause.ts';
-import { type Expression, WILDCARD } from '../../ir/expression.ts';
+import { type Expression, int, WILDCARD } from '../../ir/expression.ts';
 import { columnsOfKey, type KeyTerm, keyColumn } from '../../ir/partition-key.ts';
 import { type Component, readsOf, relationOf } from '../component.ts';
 
-/** Where the facts of a name have the values. Each term is a column, or a component of one. */
+/** Where the facts of a name have the values: in a column, in a component, or as a column minus 1. */
 export interface Place {
   /** The role of a relation, or null for a channel. */
   readonly role: string | null;
@@ -88,9 +88,8 @@ export function valuesAt(
 ): readonly Expression[] {
   return terms.map((term) => {
     const column = at(args, at(columnsOfKey(term), 0));
-    return typeof term !== 'number' && term.kind === 'component'
-      ? itemOf(column, term.index)
-      : column;
+    if (typeof term === 'number') return column;
+    return term.kind === 'component' ? itemOf(column, term.index) : predecessorOf(column);
   });
 }
 
@@ -111,10 +110,18 @@ function itemOf(of: Expression, index: number): Expression {
   return of.kind === 'tuple' ? (of.items[index] ?? WILDCARD) : { kind: 'component', of, index };
 }
 
+/** A duplicate filter may store the id that it expects next. */
+function predecessorOf(of: Expression): Expression {
+  if (of.kind === 'wildcard') return of;
+  const isSuccessor = of.kind === 'binary' && of.operator === '+' && isSameValue(of.right, int(1));
+  return isSuccessor ? of.left : { kind: 'binary', operator: '-', left: of, right: int(1) };
+}
+
 function placesInHead(component: Component, clause: Clause, values: readonly Expression[]) {
   const termsFor = (value: Expression): readonly KeyTerm[] =>
     headColumns(clause).flatMap((arg, column): KeyTerm[] => {
       if (isSameValue(arg, value)) return [column];
+      if (isSameValue(predecessorOf(arg), value)) return [predecessorOf(keyColumn(column))];
       const written = arg.kind === 'tuple' ? [...arg.items.keys()] : [];
       const indices = value.kind === 'component' ? [value.index, ...written] : written;
       const index = indices.find((each) => isSameValue(itemOf(arg, each), value));

@@ -14,7 +14,7 @@ import { groupBy, repeatUntilStable } from '../../../base/collections.ts';
 import { canonicalJson } from '../../../base/digest.ts';
 import { reachable } from '../../../base/graph.ts';
 import { memoized } from '../../../base/memoized.ts';
-import { type Atom, derivedFrom, type Literal } from '../../ir/clause.ts';
+import { type Atom, derivedFrom, type Literal, withProjections } from '../../ir/clause.ts';
 import { eventRelations, isEventClause } from '../../ir/events.ts';
 import type { Expression } from '../../ir/expression.ts';
 import type { Program } from '../../ir/program.ts';
@@ -242,6 +242,7 @@ function spansRequests(component: Component, holders: Holders, name: string): bo
   const columns = namesOf(component).get(name)?.columns ?? [];
   const { id = -1 } = holders.get(name) ?? {};
   if (typeof id !== 'number' || columns[id]?.type.kind === 'lattice') return true;
+  const names = withProjections(component.clauses, name);
   return component.clauses.some((clause) => {
     const atoms = readsOf(component, clause).map(({ atom }) => atom);
     const idsOf = (list: readonly Atom[]): readonly Expression[] =>
@@ -249,7 +250,7 @@ function spansRequests(component: Component, holders: Holders, name: string): bo
         const holder = holders.get(relation);
         return holder === undefined ? [] : valuesAt({ terms: [holder.id] }, args);
       });
-    const own = idsOf(atoms.filter(({ relation }) => relation === name));
+    const own = idsOf(atoms.filter(({ relation }) => names.has(relation)));
     return own.some((one) => idsOf(atoms).some((other) => !isSameValue(one, other)));
   });
 }
@@ -265,14 +266,18 @@ function filterOf(
   const arrivalsOf = (table: string): readonly RequestHolder[] =>
     clauses
       .map((clause) => readsOf(component, clause).filter(({ mode }) => mode !== 'negated'))
-      .filter((reads) => reads.some(({ relation }) => relation === table))
+      .filter((reads) =>
+        reads.some(({ relation }) => withProjections(clauses, table).has(relation)),
+      )
       .flatMap((reads) => reads.flatMap(({ relation }) => holders.get(relation) ?? []))
       .filter(({ name }) => events.has(name) && keys.has(name));
   const isWrittenOnArrival = (table: string): boolean =>
     (derivations(component).get(table) ?? []).some((clause) => isEventClause(clause, events));
   // A filter that tests only for equal ids lets late copies through, and so differs on a partition.
   const isOrdered = (table: string): boolean =>
-    (readersOf(component).get(table) ?? []).some(({ body }) => body.some(isInequality));
+    [...withProjections(clauses, table)]
+      .flatMap((name) => readersOf(component).get(name) ?? [])
+      .some(({ body }) => body.some(isInequality));
   const latest = tables.find(
     (name) => isWrittenOnArrival(name) && isOrdered(name) && arrivalsOf(name).length > 0,
   );
