@@ -10,6 +10,7 @@
 import { at, invariant } from '../base/assert.ts';
 import { type Diagnostic, hasErrors } from '../base/diagnostic.ts';
 import { err, ok, type Result } from '../base/result.ts';
+import { CERTIFICATE_CONDITION } from '../base/search-record.ts';
 import { runTimeSliced } from '../base/time-slice.ts';
 import { withParameters } from '../language/ir/constant.ts';
 import { planProblems } from '../language/plan/check.ts';
@@ -146,8 +147,13 @@ async function complete(
     return trial.kind === 'ok' ? trial.value.best.document : null;
   };
   const isAlternative = request.alternative !== undefined;
+  // The advice is about the search without buckets, and may refer to its failed proofs.
+  const failedProofs = withoutBuckets.best.document.declined.filter(
+    (each) => each.condition === CERTIFICATE_CONDITION && !found.declined.includes(each),
+  );
   const plan: UncheckedPlan = {
     ...found,
+    declined: [...found.declined, ...failedProofs],
     ...requirementsOf(best, search, request),
     ...bottleneckTimeOf(best, found.plan.predicted.bottleneck),
     ...(!isAlternative && {

@@ -64,6 +64,16 @@ test(
   },
 );
 
+test('a filter that fails its proof is reported with the claim', soak, async () => {
+  const telling = draft('primary-backup-dedup').replace(
+    'done@c(id) :~ old(c, id),',
+    'value@c(l, "") :~ put(c, _, _, _), lastId(c, l), l % 1000 == 999\n  done@c(id) :~ old(c, id),',
+  );
+  const { blocked, declined } = await planOf(telling);
+  expect(JSON.stringify(blocked)).toContain('Z3 did not prove that the same `value` messages');
+  expect(declined).toContainEqual(expect.objectContaining({ condition: 'certificate' }));
+});
+
 test('a plan keeps its buckets if it must be movable', soak, async () => {
   const plan = await planOf(draft('primary-backup-dedup'), { movable: true });
   expect(rulesOf(plan)).toEqual(['partition/buckets']);

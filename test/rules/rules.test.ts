@@ -85,9 +85,9 @@ const expectedSummaries: Readonly<Record<string, readonly string[]>> = {
     ...Array(2).fill('partitions its facts by cell(k), put(k), get(k)'),
     'partitions its facts by cell(k), put(k), get(k), old(k)',
   ],
-  'partition/requests': [
+  'partition/requests': Array(4).fill(
     'partitions its facts by add(k), fresh(k), total(k), get(k); each partition has its own `lastId`',
-  ],
+  ),
   'partition/dependencies': [
     'partitions its facts by ask(k), cell(k), put(hash(x))',
     'partitions its facts by ask(k), cell(k), put(x / 10)',

@@ -10,6 +10,11 @@ const inlined = `
   fresh(c, id, k) :- add(c, id, k), lastId(c, l), id > l
   fresh(c, id, k) :- add(c, id, k), !lastId(c, _)`;
 
+const projected = `
+  known(c, l) :- lastId(c, l)
+  old(c, id) :- add(c, id, _), known(c, l), id <= l
+  fresh(c, id, k) :- add(c, id, k), !old(c, id)`;
+
 const program = ({ size = '', answerer = 'server', filter = named } = {}): string => `
 role client external
 role front {
@@ -45,10 +50,16 @@ workload {
 }
 `;
 
+const expectingNext = program()
+  .replace('id <= l', 'id < l')
+  .replace('lastId(c, id) :+ fresh', 'lastId(c, id + 1) :+ fresh');
+
 export const examples: Examples = {
   fires: [
     { program: program(), role: 'server' },
     { program: program({ filter: inlined }), role: 'server' },
+    { program: program({ filter: projected }), role: 'server' },
+    { program: expectingNext, role: 'server' },
   ],
   rejects: [
     { program: program({ size: '[2]' }), role: 'server', condition: 'one-receiver' },

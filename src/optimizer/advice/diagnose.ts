@@ -167,13 +167,19 @@ function idiomRefusals(
         found.rule === rule && found.at === role.name && found.condition !== 'keyed-inputs',
     );
     if (idiom === undefined || refusal === undefined || applied.includes(rule)) return [];
-    const isPlain =
-      refusal.condition !== CERTIFICATE_CONDITION &&
-      usesSourceNames(refusal.reason, checked.source);
-    const why = isPlain ? refusal.reason : 'its proof failed, and `trace --declined` says where';
+    const stated =
+      refusal.condition === CERTIFICATE_CONDITION ? unprovedClaim(refusal.reason) : refusal.reason;
+    const isPlain = stated !== null && usesSourceNames(stated, checked.source);
+    const why = isPlain ? stated : 'its proof failed, and `trace --declined` says where';
     const reason = `could not show that ${idiom}: ${why}`;
     return [{ rule, span: spanOfReason(checked, role, why), reason }];
   });
+}
+
+/** Returns the first claim that a refused certificate lists, or null if Z3 was not asked. */
+function unprovedClaim(reason: string): string | null {
+  const claim = reason.match(/(?:does not follow|no answer from the solver): ([^;]+)/)?.[1];
+  return claim === undefined ? null : `Z3 did not prove that ${claim}`;
 }
 
 function timerCauses(subject: Subject): readonly Cause[] {

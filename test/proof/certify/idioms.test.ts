@@ -113,6 +113,11 @@ describe('a duplicate filter', () => {
     expect(await certify(step, solver)).toMatchObject({ status: 'certified', assumptions });
   });
 
+  test.for([2, 3])('is certified in spelling %i', soak, async (example) => {
+    const step = await exampleStep('partition/requests', example);
+    expect(await certify(step, solver)).toMatchObject({ status: 'certified' });
+  });
+
   test('is refused if it is inlined, and keeps earlier ids', soak, async () => {
     const step = await exampleStep('partition/requests', 1);
     const problems = await problemsWith(step, 'lastId(c, id), !fresh(c, _, _)', 'lastId(c, id)');
