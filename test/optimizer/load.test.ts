@@ -1,7 +1,5 @@
 /** A plan is for a load, and its hosts are priced by what they run. */
 
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { nodeModel } from '../../cost-models/index.ts';
 import { defined } from '../../src/base/assert.ts';
@@ -12,7 +10,6 @@ import { hostsOf } from '../../src/language/plan/machines.ts';
 import { loadTexts, whyUnchanged } from '../../src/language/plan/wording.ts';
 import { groupGainMin } from '../../src/optimizer/extract/cost-model.ts';
 import { sweep } from '../../src/optimizer/extract/throughput.ts';
-import { root } from '../support/files.ts';
 import { programOf, shippedSource } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
 
@@ -126,13 +123,4 @@ test('only the replicas of Paxos pay for reordered messages', soak, async () => 
   expect(slowed).toEqual(['store']);
   // Partitioned proxy leaders therefore lose even among the plans that may have them.
   expect((await planOf('paxos', { alternative: 'cuts+partitions' })).shape).toBe('cuts');
-});
-
-test('inputs share full ticks if the fast path leaves each of them unfinished', async () => {
-  const name = 'test/data/programs/drafts/costly-clause-not-named.ir';
-  const program = programOf({ name, text: readFileSync(join(root, name), 'utf8') });
-  const profile = await measureWorkload(program, { seed: 0, functions: {}, saturates: true });
-  if (profile.kind === 'err') throw new Error('the draft runs');
-  const { writer } = profile.value.saturation?.ticks ?? {};
-  expect(writer?.fullTicks).toBeLessThan(0.1);
 });

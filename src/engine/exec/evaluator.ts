@@ -166,13 +166,11 @@ export class CompiledEvaluator implements BatchEvaluator {
     let fault = inputs.length === 0 ? this.#settle([], progress) : null;
     let safeTicks = 0;
     let at = 0;
-    let sharesTick = false;
     if (queue !== null) this.#queueOwn(ticks, 0, queue, 0);
     while (at < Math.min(inputs.length, end) && fault === null) {
       safeTicks = ticks.length;
       const queued = inputs.length;
-      const taken: number = sharesTick ? 0 : machine.runFastPath(inputs, at, queue, end);
-      sharesTick = taken > 0 && !machine.settled && this.#keepsEndingInFullTicks(taken);
+      const taken = machine.runFastPath(inputs, at, queue, end);
       if (taken === 0) {
         const batch = inputs.slice(at, Math.min(end, at + this.#sizeAfterMiss()));
         fault = this.#settle(this.#withoutCancelled(batch), progress);
@@ -201,13 +199,6 @@ export class CompiledEvaluator implements BatchEvaluator {
     this.#misses += 1;
     const excess = Math.max(0, this.#misses - missesTolerated);
     return this.code.isSequential ? 1 : fullTickCost ** excess;
-  }
-
-  /** Counts a run on the fast path that needs a full tick to settle. A short one is as bad as a miss. */
-  #keepsEndingInFullTicks(taken: number): boolean {
-    if (taken >= fullTickCost || this.code.isSequential) return false;
-    this.#misses += 1;
-    return this.#misses > missesTolerated;
   }
 
   #logFirstTick(ticks: TickOutcome[]): void {
