@@ -7,10 +7,11 @@ import { type Cell, experimentsFile, seriesFile } from './data.ts';
 
 export const draftsFolder = 'test/data/programs/drafts';
 
-/** A plan with buckets and nothing else is a little slower than its original. */
-function gainText(predicted: Cell | undefined): string {
+/** A plan on the same machines has only buckets, which change the prediction a little. */
+function gainText(predicted: Cell | undefined, machines?: Cell): string {
   if (typeof predicted !== 'number') return `${predicted}`;
-  return predicted > 1 ? times(predicted) : 'none';
+  const [before, after] = `${machines}`.split('→');
+  return predicted > 1 && before !== after ? times(predicted) : 'none';
 }
 
 export function draftsTable(): string {
@@ -28,7 +29,7 @@ export function draftsTable(): string {
     return [
       `\`${Draft}\``,
       gainText(gainsBefore.get(Draft)),
-      gainText(Predicted),
+      gainText(Predicted, Machines),
       `${Machines}`,
       ratios.length === 0 ? '' : times(median(ratios)) + range,
       ratios.length,

@@ -22,6 +22,8 @@ export const defaultPlans: readonly string[] = [
   'kvs.ir',
   'kvs-causal.ir',
   'kvs-talk.ir',
+  'cart.ir',
+  'cart-sealed.ir',
 ];
 
 export const plansWithFlags: readonly string[] = [
