@@ -4,7 +4,6 @@
  * docs/explanations/correctness.md#refinement.
  */
 
-import { reachable } from '../../base/graph.ts';
 import { type Expression, variablesOf } from './expression.ts';
 
 /**
@@ -166,12 +165,6 @@ export function derivedFrom(clauses: readonly Clause[], name: string): readonly 
   return clauses
     .filter((each) => namesReadBy(each).includes(name))
     .map(({ head }) => head.relation);
-}
-
-/** Returns a name, and the helper relations that a `:-` clause with one literal derives from it. */
-export function withProjections(clauses: readonly Clause[], name: string): ReadonlySet<string> {
-  const projections = clauses.filter(({ kind, body }) => kind === 'now' && body.length === 1);
-  return reachable([name], (each) => derivedFrom(projections, each));
 }
 
 /** Returns true for `min` and `max`, which compare their expressions lexicographically. */

@@ -16,14 +16,8 @@ import {
   namesReadBy,
   plainArguments,
   presentAtoms,
-  withProjections,
 } from '../../language/ir/clause.ts';
-import {
-  columnsOfKey,
-  type Keys,
-  type KeyTerm,
-  keyColumn,
-} from '../../language/ir/partition-key.ts';
+import { type Keys, type KeyTerm, keyColumn } from '../../language/ir/partition-key.ts';
 import type { Role } from '../../language/ir/program.ts';
 import type { DuplicateFilter, RequestHolder, Requests } from '../../language/ir/requests.ts';
 import {
@@ -339,10 +333,14 @@ export class RequestArgument implements Unshared {
    * a client has one id. Other filters do without this part of the relation.
    */
   #hasOneId(tick: Tick, name: string, { original, partitions }: Table): readonly Statement[] {
-    const names = withProjections(this.#role.clauses, name);
+    const helpers = this.#role.clauses.filter(
+      (each) => each.kind === 'now' && each.body.length === 1,
+    );
+    const names = reachable([name], (each) => derivedFrom(helpers, each));
     const ignoresId = ({ relation, args }: Atom): boolean => {
-      const holder = this.#requests.holders.find((each) => each.name === relation);
-      return holder === undefined || at(args, at(columnsOfKey(holder.id), 0)).kind === 'wildcard';
+      const id = this.#requests.holders.find((each) => each.name === relation)?.id;
+      const tested = typeof id === 'number' ? [at(args, id)] : args;
+      return id === undefined || tested.some(({ kind }) => kind === 'wildcard');
     };
     const testsForNoRow = this.#role.clauses
       .flatMap(({ body }) => body.flatMap((each) => (each.kind === 'negated' ? each.atom : [])))

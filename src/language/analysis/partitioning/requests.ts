@@ -14,7 +14,7 @@ import { groupBy, repeatUntilStable } from '../../../base/collections.ts';
 import { canonicalJson } from '../../../base/digest.ts';
 import { reachable } from '../../../base/graph.ts';
 import { memoized } from '../../../base/memoized.ts';
-import { type Atom, derivedFrom, type Literal, withProjections } from '../../ir/clause.ts';
+import { type Atom, type Clause, derivedFrom, type Literal } from '../../ir/clause.ts';
 import { eventRelations, isEventClause } from '../../ir/events.ts';
 import type { Expression } from '../../ir/expression.ts';
 import type { Program } from '../../ir/program.ts';
@@ -296,6 +296,12 @@ function filterOf(
     tables,
     replies,
   };
+}
+
+/** Returns a name, and the helper relations that a `:-` clause with one literal derives from it. */
+function withProjections(clauses: readonly Clause[], name: string): ReadonlySet<string> {
+  const projections = clauses.filter(({ kind, body }) => kind === 'now' && body.length === 1);
+  return reachable([name], (each) => derivedFrom(projections, each));
 }
 
 function isInequality(literal: Literal): boolean {
