@@ -7,11 +7,9 @@ import { type Cell, experimentsFile, seriesFile } from './data.ts';
 
 export const draftsFolder = 'test/data/programs/drafts';
 
-/** A plan on the same machines has only buckets, which change the prediction a little. */
-function gainText(predicted: Cell | undefined, machines?: Cell): string {
+function gainText(predicted: Cell | undefined): string {
   if (typeof predicted !== 'number') return `${predicted}`;
-  const [before, after] = `${machines}`.split('→');
-  return predicted > 1 && before !== after ? times(predicted) : 'none';
+  return predicted > 1 ? times(predicted) : 'none';
 }
 
 export function draftsTable(): string {
@@ -29,7 +27,7 @@ export function draftsTable(): string {
     return [
       `\`${Draft}\``,
       gainText(gainsBefore.get(Draft)),
-      gainText(Predicted, Machines),
+      gainText(Predicted),
       `${Machines}`,
       ratios.length === 0 ? '' : times(median(ratios)) + range,
       ratios.length,

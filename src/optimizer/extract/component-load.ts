@@ -114,7 +114,7 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
     facts.filter((clause) => expressionsOf(clause).flatMap(callsIn).includes(name));
   const convertsPacks = count([...calling('pack'), ...calling('unpack')]) > 0;
   const largestBytes = Math.max(0, ...received.map(({ traffic }) => traffic.bytes));
-  const kept = keptRelations(view, load);
+  const kept = keptRelations(view, load, idleEvents(measured.program, load));
   const { largeRelations = [], deferredWrites = {} } = measured.profile.saturation ?? {};
   const large = kept.filter(({ name }) => largeRelations.includes(`${load.role}.${name}`));
   const filled = kept.filter(({ isOverwritten }) => !isOverwritten);
@@ -312,8 +312,24 @@ interface KeptRelation {
   readonly isRing: boolean;
 }
 
-/** Returns the relations in which commands leave facts for later ticks. */
-function keptRelations(view: ComponentView, load: RoleLoad): readonly KeptRelation[] {
+/** Returns the derived events that never occurred in the profile, such as the steps of a move. */
+function idleEvents(program: Program, load: RoleLoad): ReadonlySet<string> {
+  const role = roleNamed(program, load.role);
+  if (role === undefined) return new Set();
+  const events = eventRelations(program, role);
+  const local = role.clauses.filter(({ kind }) => kind === 'now');
+  const idle = [...groupBy(local, ({ head }) => head.relation)].filter(
+    ([name, clauses]) => events.has(name) && clauses.every(({ id }) => !load.derived[id]),
+  );
+  return new Set(idle.map(([name]) => name));
+}
+
+/** Returns the relations in which commands leave facts for later ticks. An `idle` event ends none. */
+function keptRelations(
+  view: ComponentView,
+  load: RoleLoad,
+  idle: ReadonlySet<string>,
+): readonly KeptRelation[] {
   const { clauses } = view.component;
   const events = eventRelations(view.program, view.role);
   const durable = durableOf(view);
@@ -321,7 +337,8 @@ function keptRelations(view: ComponentView, load: RoleLoad): readonly KeptRelati
   return [...byRelation].flatMap(([relation, inserting]) => {
     const guards = clauses
       .filter((clause) => clause.head.relation === relation && carries(clause))
-      .flatMap(({ body }) => body.filter((literal) => literal.kind === 'negated'));
+      .flatMap(({ body }) => body.filter((literal) => literal.kind === 'negated'))
+      .filter(({ atom }) => !idle.has(atom.relation));
     const isOverwritten = guards.some(({ atom }) => events.has(atom.relation));
     const facts = sum(inserting.map(({ id }) => load.derived[id] ?? 0));
     if (facts === 0) return [];

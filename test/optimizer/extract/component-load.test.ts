@@ -130,3 +130,25 @@ test('instrumentation measures a forward, and a second forward that reads it', (
   expect(observed?.received).toEqual(plain?.received);
   expect(observed?.syncs).toEqual(plain?.syncs);
 });
+
+test('an event that never occurs does not change what a table costs', () => {
+  const tableWork = (keeps: string): readonly number[] => {
+    const text = `
+      channel note(c: client, id: int): client -> server
+      channel clear(id: int): client -> server
+      channel done(id: int): server -> client
+      workload { issue note(me, id) to server until done(id) }
+      role client external
+      role server {
+        cleared(id) :- clear(id)
+        notes(c, id) :+ note(c, id)
+        notes(c, id) :+ notes(c, id)${keeps}
+        done@c(id) :~ note(c, id), !notes(c, id), !cleared(id)
+      }`;
+    const measured = measure(programOf({ name: 'notes.ir', text }));
+    const { inserted, retained } = workOf(measured, 'server', ['cleared', 'notes', 'done']);
+    return [inserted, retained];
+  };
+  expect(tableWork('')).toEqual([1, 1]);
+  expect(tableWork(', !cleared(id)')).toEqual([1, 1]);
+});
