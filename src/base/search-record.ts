@@ -17,6 +17,8 @@ export interface RejectedRewrite {
   readonly counterexample: readonly string[];
   /** Present if the condition fails because of a guarantee that a channel gives. */
   readonly blockedBy?: BlockingFlag;
+  /** The first claim of a refused certificate that Z3 did not prove. Absent if Z3 was not asked. */
+  readonly unproved?: string;
 }
 
 /** A channel that is `ordered` or a `bag`, or that is not `lossy` or not `duplicating`. */

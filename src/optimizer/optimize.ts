@@ -9,6 +9,7 @@
 
 import { at, invariant } from '../base/assert.ts';
 import { type Diagnostic, hasErrors } from '../base/diagnostic.ts';
+import { canonicalJson } from '../base/digest.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { CERTIFICATE_CONDITION } from '../base/search-record.ts';
 import { runTimeSliced } from '../base/time-slice.ts';
@@ -148,8 +149,9 @@ async function complete(
   };
   const isAlternative = request.alternative !== undefined;
   // The advice is about the search without buckets, and may refer to its failed proofs.
+  const listed = new Set(found.declined.map(canonicalJson));
   const failedProofs = withoutBuckets.best.document.declined.filter(
-    (each) => each.condition === CERTIFICATE_CONDITION && !found.declined.includes(each),
+    (each) => each.condition === CERTIFICATE_CONDITION && !listed.has(canonicalJson(each)),
   );
   const plan: UncheckedPlan = {
     ...found,

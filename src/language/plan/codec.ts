@@ -156,6 +156,7 @@ const declined = z.object({
   blockedBy: z
     .object({ channel: z.string(), flag: z.enum(['ordered', 'bag', 'lossy', 'duplicating']) })
     .exactOptional(),
+  unproved: z.string().exactOptional(),
 });
 
 const span = z.object({ start: count, end: count });

@@ -167,19 +167,13 @@ function idiomRefusals(
         found.rule === rule && found.at === role.name && found.condition !== 'keyed-inputs',
     );
     if (idiom === undefined || refusal === undefined || applied.includes(rule)) return [];
-    const stated =
-      refusal.condition === CERTIFICATE_CONDITION ? unprovedClaim(refusal.reason) : refusal.reason;
-    const isPlain = stated !== null && usesSourceNames(stated, checked.source);
+    const unproved = refusal.unproved && `Z3 did not prove that ${refusal.unproved}`;
+    const stated = refusal.condition === CERTIFICATE_CONDITION ? unproved : refusal.reason;
+    const isPlain = stated !== undefined && usesSourceNames(stated, checked.source);
     const why = isPlain ? stated : 'its proof failed, and `trace --declined` says where';
     const reason = `could not show that ${idiom}: ${why}`;
     return [{ rule, span: spanOfReason(checked, role, why), reason }];
   });
-}
-
-/** Returns the first claim that a refused certificate lists, or null if Z3 was not asked. */
-function unprovedClaim(reason: string): string | null {
-  const claim = reason.match(/(?:does not follow|no answer from the solver): ([^;]+)/)?.[1];
-  return claim === undefined ? null : `Z3 did not prove that ${claim}`;
 }
 
 function timerCauses(subject: Subject): readonly Cause[] {

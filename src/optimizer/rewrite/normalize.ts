@@ -84,8 +84,8 @@ export async function normalize(base: Program, options: NormalizeOptions): Promi
           taken = { ...step, assumed: outcome.assumed };
           break;
         }
-        const { condition, reason, verdict, counterexample } = outcome;
-        declined.set(key, { rule: rule.name, at, condition, reason, verdict, counterexample });
+        const { kind: _kind, blockedBy: _flag, ...rejection } = outcome;
+        declined.set(key, { rule: rule.name, at, ...rejection });
       }
       if (taken !== null) break;
     }
@@ -134,6 +134,7 @@ async function checked(
     reason,
     verdict: 'unknown',
     counterexample: [],
+    ...(certificate?.unproved !== undefined && { unproved: certificate.unproved }),
   };
 }
 

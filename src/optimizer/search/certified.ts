@@ -99,7 +99,7 @@ async function excludeRefused(
     verify(before, after, { ...options, functions }).counterexample;
   let isAnyRefused = false;
   for (const [index, step] of document.trace.entries()) {
-    const { status, problems } = at(certificates, index);
+    const { status, problems, unproved } = at(certificates, index);
     // The designs and the passes come first in the trace, and have no application.
     const application = refinements[index - (document.trace.length - refinements.length)] ?? null;
     if (application?.doubt != null) {
@@ -117,6 +117,7 @@ async function excludeRefused(
       reason: `${step.summary}: ${problems.join('; ')}`,
       verdict: refutation === null ? 'unknown' : 'refuted',
       counterexample: refutation === null ? [] : [refutation],
+      ...(unproved !== undefined && { unproved }),
     } as const;
     exclusions.add(record, application);
     isAnyRefused = true;

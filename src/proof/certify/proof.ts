@@ -34,6 +34,8 @@ export interface StepCertificate {
   readonly assumptions: readonly string[];
   /** Why the argument failed, or else its open obligations. Empty if it is certified. */
   readonly problems: readonly string[];
+  /** The title of the first claim that the solver did not prove. */
+  readonly unproved?: string;
 }
 
 /** Returns the certificate of a step that failed before the solver was asked. */
@@ -199,12 +201,14 @@ export class Proof {
       else if (claim.isSufficient === true) this.leaveOpen(`not proved: ${claim.title}`);
       else failures.push(`does not follow: ${claim.title}`);
     }
+    const unproved = checked.find(({ check }) => check.verdict !== 'proved')?.claim.title;
     const otherwise = this.#open.size > 0 ? 'uncertified' : 'certified';
     return {
       status: failures.length > 0 ? 'failed' : otherwise,
       checks: [...new Map(checked.map(({ check }) => [check.obligation.id, check])).values()],
       assumptions: [...this.#assumptions],
       problems: failures.length > 0 ? failures : [...this.#open],
+      ...(unproved !== undefined && { unproved }),
     };
   }
 
