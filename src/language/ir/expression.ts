@@ -155,6 +155,11 @@ export function substitute(
   return mapSubexpressions(expression, (sub) => substitute(sub, replacement));
 }
 
+/** Returns true if the expression compares two values by their order. */
+export function isInequality(expression: Expression): boolean {
+  return expression.kind === 'binary' && ['<', '<=', '>', '>='].includes(expression.operator);
+}
+
 /** Returns the names of the functions that an expression calls, outermost first. */
 export function callsIn(expression: Expression): readonly string[] {
   const inner = subexpressions(expression).flatMap(callsIn);

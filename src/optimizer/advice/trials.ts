@@ -9,7 +9,7 @@ import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import type { FaultName } from '../../engine/sim/faults.ts';
 import { defaultSimulationOptions, simulate } from '../../engine/sim/simulate.ts';
 import { checkSimulatedHistory } from '../../engine/verify/random/observed-history.ts';
-import type { Program } from '../../language/ir/program.ts';
+import type { Program, Workload } from '../../language/ir/program.ts';
 import { applyReplacements } from '../../language/plan/changes.ts';
 import type { UncheckedPlan } from '../../language/plan/document.ts';
 import type { Checked } from '../../language/syntax/load.ts';
@@ -123,14 +123,15 @@ const keyLimits = [Number.POSITIVE_INFINITY, 30, 3];
 function brokenBy(context: TrialContext, edited: Program): string | null {
   const original = context.checked.program;
   for (const keys of new Set(keyLimits.map((max) => Math.min(max, edited.workload?.keys ?? 1)))) {
-    const withKeys = ({ workload, ...rest }: Program): Program => ({
-      ...rest,
-      workload: workload && { ...workload, keys },
-    });
-    const violated = newViolation(context, withKeys(original), withKeys(edited));
+    const [before, after] = [withWorkload(original, { keys }), withWorkload(edited, { keys })];
+    const violated = newViolation(context, before, after);
     if (violated !== null) return violated;
   }
   return null;
+}
+
+function withWorkload({ workload, ...rest }: Program, changes: Partial<Workload>): Program {
+  return { ...rest, workload: workload && { ...workload, ...changes } };
 }
 
 function newViolation(context: TrialContext, original: Program, edited: Program): string | null {
@@ -151,10 +152,6 @@ function stallsOnlyAfterEdit(
   original: Program,
   edited: Program,
 ): boolean {
-  const withRetries = ({ workload, ...rest }: Program): Program => ({
-    ...rest,
-    workload: workload && { ...workload, retryMs: workload.retryMs ?? liveness.retryMs },
-  });
   const isLive = (program: Program, run: number): boolean => {
     const options = { seed: seed + run, functions, commands: liveness.commands };
     const faults = at(faultSets, 1);
@@ -165,11 +162,11 @@ function stallsOnlyAfterEdit(
     });
     return unanswered.length === 0 && eventually.every(({ verdict }) => verdict !== 'violated');
   };
-  const variants =
-    edited.workload?.retryMs === null ? [withRetries, (same: Program) => same] : [withRetries];
-  return variants.some((variant) =>
-    liveness.runs.some((run) => !isLive(variant(edited), run) && isLive(variant(original), run)),
-  );
+  const variants = edited.workload?.retryMs === null ? [{ retryMs: liveness.retryMs }, {}] : [{}];
+  return variants.some((changes) => {
+    const [before, after] = [withWorkload(original, changes), withWorkload(edited, changes)];
+    return liveness.runs.some((run) => !isLive(after, run) && isLive(before, run));
+  });
 }
 
 function violationsIn(

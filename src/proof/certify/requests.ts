@@ -88,6 +88,8 @@ function isSuperseded({ latestOf }: Record, request: Request): Formula {
   return smt.less(at(request, 1), latestOf(at(request, 0)));
 }
 
+const keptRows = (tick: Tick, name: string): FactSet => union(tick.derivations('next', name));
+
 /** The contents of a table in the original, and on each partition. */
 interface Table {
   readonly original: FactSet;
@@ -169,7 +171,10 @@ export class RequestArgument implements Unshared {
     this.#checkTables(related, filter);
     this.#claimArrived(filter);
     for (const name of filter.tables) this.#claimTable(related, name);
-    this.#claimLatest(related, filter);
+    for (const tick of [related.original, at(related.ticks, 0)(PARTITION)]) {
+      this.#claimNotForgotten(related.original, tick, filter.latest);
+    }
+    this.#claimRecorded(related.original, filter);
     proof.assume(
       `clients await each answer, and a request first reaches \`${member}\` before their later ones`,
     );
@@ -429,10 +434,9 @@ export class RequestArgument implements Unshared {
   }
 
   #claimTable({ original, ticks, given = [] }: RelatedTicks, name: string): void {
-    const kept = (tick: Tick): FactSet => union(tick.derivations('next', name));
     const next: Table = {
-      original: kept(original),
-      partitions: (partition) => kept(at(ticks, 0)(partition)),
+      original: keptRows(original, name),
+      partitions: (partition) => keptRows(at(ticks, 0)(partition), name),
     };
     const columns = original.columns(name);
     const isMergedByClient = hasLattice(columns) && plainColumns(columns).length === 1;
@@ -442,63 +446,68 @@ export class RequestArgument implements Unshared {
     }
   }
 
-  /** These claims preserve `#coversArrived`. A new request is the latest, so its home gets its row too. */
-  #claimLatest({ original, ticks }: RelatedTicks, filter: DuplicateFilter): void {
-    const { before, proof } = this.#step;
-    const name = filter.latest;
-    const { fact } = arbitraryFact(original.columns(name));
-    const named = this.#requestIn(original, name)(fact);
+  /** States that some row names this request, or a later one of its client. */
+  #isCovered(tick: Tick, name: string, rows: FactSet, request: Request): Formula {
+    const sorts = tick.sorts(name);
+    const { fact } = arbitraryFact(tick.columns(name));
+    const named = this.#requestIn(tick, name)(fact);
     const isNaming = fact.map((column) => named.some((term) => mentions(term, [column])));
     // A quantifier of their own lets each case of a clause solve for the other columns.
-    const isCovered = (tick: Tick, rows: FactSet, request: Request): Formula => {
-      const sorts = tick.sorts(name);
-      const withAnyValues: FactSet = (row) =>
-        some(sorts, (any) => rows(any.map((term, i) => (isNaming[i] ? at(row, i) : term))));
-      return some(sorts, this.#covering(tick, name, withAnyValues, request));
-    };
-    const kept = (tick: Tick): FactSet => union(tick.derivations('next', name));
-    // A partition faults only where the original does (`noNewFaults`).
-    const text = `no clause of \`${baseRole(before, this.#role.name)}\` overflows or faults`;
-    const noFault = (tick: Tick) => (): readonly Premise[] => [
-      { text, formula: smt.not(smt.or(tick.faults())), standing: 'assumed' },
-    ];
-    const given = this.#hasOneId(original, name, this.#table(original, name));
+    const withAnyValues: FactSet = (row) =>
+      some(sorts, (any) => rows(any.map((term, i) => (isNaming[i] ? at(row, i) : term))));
+    return some(sorts, this.#covering(tick, name, withAnyValues, request));
+  }
+
+  /** A partition faults only where the original does (`noNewFaults`). */
+  #noFault(tick: Tick): readonly Premise[] {
+    const member = baseRole(this.#step.before, this.#role.name);
+    const text = `no clause of \`${member}\` overflows or faults`;
+    return [{ text, formula: smt.not(smt.or(tick.faults())), standing: 'assumed' }];
+  }
+
+  /** Preserves `#coversArrived` for the requests that arrived before this tick. */
+  #claimNotForgotten(original: Tick, tick: Tick, name: string): void {
+    const { proof } = this.#step;
+    const [sorts, requestIn] = [tick.sorts(name), this.#requestIn(tick, name)];
+    const kept = keptRows(tick, name);
+    const forEachRow = (holds: (request: Request) => Formula): Formula =>
+      all(sorts, (row) => smt.implies(tick.facts(name)(row), holds(requestIn(row))));
     const title = `\`${name}\` forgets a request only for a later one`;
-    for (const tick of [original, at(ticks, 0)(PARTITION)]) {
-      const [sorts, requestIn] = [tick.sorts(name), this.#requestIn(tick, name)];
-      const forEachRow = (holds: (request: Request) => Formula): Formula =>
-        all(sorts, (row) => smt.implies(tick.facts(name)(row), holds(requestIn(row))));
-      const keptFor = (request: Request, row: Fact): Formula =>
-        smt.and([kept(tick)(row), smt.equal(at(requestIn(row), 0), at(request, 0))]);
-      const keepsSome = forEachRow((request) => some(sorts, (row) => keptFor(request, row)));
-      const keepsNoEarlier = forEachRow((request) =>
-        all(sorts, (row) =>
-          smt.implies(keptFor(request, row), smt.atMost(at(request, 1), at(requestIn(row), 1))),
-        ),
-      );
-      const claim = { lemma: 'requests', title, premises: noFault(tick) };
-      // The solver gives up on one claim that needs both the hypothesis and an existential goal.
-      if (given.length > 0) {
-        proof.claim({ ...claim, goal: keepsSome });
-        proof.claim({ ...claim, goal: keepsNoEarlier, given });
-      } else {
-        const goal = forEachRow((request) => isCovered(tick, kept(tick), request));
-        proof.claim({ ...claim, goal });
-      }
+    const claim = { lemma: 'requests', title, premises: () => this.#noFault(tick) };
+    const given = this.#hasOneId(original, name, this.#table(original, name));
+    if (given.length === 0) {
+      const goal = forEachRow((request) => this.#isCovered(tick, name, kept, request));
+      proof.claim({ ...claim, goal });
+      return;
     }
+    // The solver gives up on one claim that needs both the hypothesis and an existential goal.
+    const keptFor = (request: Request, row: Fact): Formula =>
+      smt.and([kept(row), smt.equal(at(requestIn(row), 0), at(request, 0))]);
+    const keepsSome = forEachRow((request) => some(sorts, (row) => keptFor(request, row)));
+    const keepsNoEarlier = forEachRow((request) =>
+      all(sorts, (row) =>
+        smt.implies(keptFor(request, row), smt.atMost(at(request, 1), at(requestIn(row), 1))),
+      ),
+    );
+    proof.claim({ ...claim, goal: keepsSome });
+    proof.claim({ ...claim, goal: keepsNoEarlier, given });
+  }
+
+  /** Preserves `#coversArrived` for a new request. It is the latest, so its home gets its row too. */
+  #claimRecorded(original: Tick, filter: DuplicateFilter): void {
+    const name = filter.latest;
+    const tables = [original.facts(name), keptRows(original, name)];
     const goal = all(this.#requestSorts(original, name), (request) =>
       smt.implies(
         this.#arrivals(original, filter)(request),
-        smt.or(
-          [original.facts(name), kept(original)].map((rows) => isCovered(original, rows, request)),
-        ),
+        smt.or(tables.map((rows) => this.#isCovered(original, name, rows, request))),
       ),
     );
-    proof.claim({
+    this.#step.proof.claim({
       lemma: 'requests',
       title: `\`${name}\` records every new request`,
       goal,
-      premises: noFault(original),
+      premises: () => this.#noFault(original),
     });
   }
 

@@ -14,9 +14,9 @@ import { groupBy, repeatUntilStable } from '../../../base/collections.ts';
 import { canonicalJson } from '../../../base/digest.ts';
 import { reachable } from '../../../base/graph.ts';
 import { memoized } from '../../../base/memoized.ts';
-import { type Atom, type Clause, derivedFrom, type Literal } from '../../ir/clause.ts';
+import { type Atom, type Clause, derivedFrom } from '../../ir/clause.ts';
 import { eventRelations, isEventClause } from '../../ir/events.ts';
-import type { Expression } from '../../ir/expression.ts';
+import { type Expression, isInequality } from '../../ir/expression.ts';
 import type { Program } from '../../ir/program.ts';
 import type { DuplicateFilter, RequestHolder, Requests } from '../../ir/requests.ts';
 import { channelNamed } from '../../ir/schema.ts';
@@ -263,21 +263,22 @@ function filterOf(
 ): DuplicateFilter | undefined {
   const { program, role, clauses } = component;
   const events = eventRelations(program, role);
-  const arrivalsOf = (table: string): readonly RequestHolder[] =>
-    clauses
+  const arrivalsOf = (table: string): readonly RequestHolder[] => {
+    const names = withProjections(clauses, table);
+    return clauses
       .map((clause) => readsOf(component, clause).filter(({ mode }) => mode !== 'negated'))
-      .filter((reads) =>
-        reads.some(({ relation }) => withProjections(clauses, table).has(relation)),
-      )
+      .filter((reads) => reads.some(({ relation }) => names.has(relation)))
       .flatMap((reads) => reads.flatMap(({ relation }) => holders.get(relation) ?? []))
       .filter(({ name }) => events.has(name) && keys.has(name));
+  };
   const isWrittenOnArrival = (table: string): boolean =>
     (derivations(component).get(table) ?? []).some((clause) => isEventClause(clause, events));
   // A filter that tests only for equal ids lets late copies through, and so differs on a partition.
   const isOrdered = (table: string): boolean =>
     [...withProjections(clauses, table)]
       .flatMap((name) => readersOf(component).get(name) ?? [])
-      .some(({ body }) => body.some(isInequality));
+      .flatMap(({ body }) => body)
+      .some((literal) => literal.kind === 'condition' && isInequality(literal.expression));
   const latest = tables.find(
     (name) => isWrittenOnArrival(name) && isOrdered(name) && arrivalsOf(name).length > 0,
   );
@@ -302,9 +303,4 @@ function filterOf(
 function withProjections(clauses: readonly Clause[], name: string): ReadonlySet<string> {
   const projections = clauses.filter(({ kind, body }) => kind === 'now' && body.length === 1);
   return reachable([name], (each) => derivedFrom(projections, each));
-}
-
-function isInequality(literal: Literal): boolean {
-  if (literal.kind !== 'condition' || literal.expression.kind !== 'binary') return false;
-  return ['<', '<=', '>', '>='].includes(literal.expression.operator);
 }

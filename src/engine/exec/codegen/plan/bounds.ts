@@ -4,7 +4,7 @@
  * old and its new value change sides.
  */
 
-import { type Expression, variablesOf } from '../../../../language/ir/expression.ts';
+import { type Expression, isInequality, variablesOf } from '../../../../language/ir/expression.ts';
 import type { Type } from '../../../../language/ir/type.ts';
 import {
   type AbsentGoal,
@@ -120,7 +120,7 @@ export function boundedGoalOf(
  */
 function offsetIn(test: Goal, bounded: string, limit: string): readonly Term[] | null {
   if (test.kind !== 'test' || test.expression.kind !== 'binary') return null;
-  if (!isComparison(test.expression)) return null;
+  if (!isInequality(test.expression)) return null;
   const { left, right } = test.expression;
   const [near, far] = variablesOf(left).includes(bounded) ? [left, right] : [right, left];
   const beside = (side: Expression, name: string): readonly Term[] | null => {
@@ -161,9 +161,4 @@ function isInteger(type: Type | null | undefined): boolean {
 
 function isEquation(expression: Expression): boolean {
   return expression.kind === 'binary' && expression.operator === '==';
-}
-
-/** Whether the expression is an order comparison. */
-export function isComparison(expression: Expression): boolean {
-  return expression.kind === 'binary' && ['<', '<=', '>', '>='].includes(expression.operator);
 }

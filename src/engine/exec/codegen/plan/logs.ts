@@ -3,9 +3,8 @@
  * logs can store their newest facts in a tail (storage/tail-emitter.ts).
  */
 
-import { variablesOf } from '../../../../language/ir/expression.ts';
+import { isInequality, variablesOf } from '../../../../language/ir/expression.ts';
 import { type AbsentGoal, type Goal, isRelational, namesIn, readsSlot } from '../../goal.ts';
-import { isComparison } from './bounds.ts';
 import type { ClausePlan } from './clause-plan.ts';
 import { countGoalsOn } from './idle-tick.ts';
 import type { RolePlan } from './role-plan.ts';
@@ -71,7 +70,7 @@ function boundedColumn(keeps: ClausePlan): number | null {
     isRelational(goal) && !goal.args.flatMap(variablesOf).some((name) => names.includes(name));
   const others = keeps.goals.filter((goal) => goal !== own);
   const tests = others.flatMap((goal) => (goal.kind === 'absent' ? goal.tests : []));
-  if (!others.every(isIndependent) || !tests.every(isComparison)) return null;
+  if (!others.every(isIndependent) || !tests.every(isInequality)) return null;
   const tested = tests.flatMap(variablesOf);
   const [name, ...more] = names.filter((candidate) => tested.includes(candidate));
   return name === undefined || more.length > 0 ? null : names.indexOf(name);
