@@ -61,28 +61,29 @@ export async function watch(
   return { ...valueIn(run), program: checked.program, nodes };
 }
 
+export interface NewestFact {
+  /** A relation or channel at a process, as in `votes@leader`. */
+  readonly atom: string;
+  /** The same name at the role of the process. */
+  readonly inRole: string;
+  readonly args: readonly string[] | undefined;
+}
+
 /** Returns each relation and channel of each process with its newest fact, if it ever had one. */
-export function newestFacts({
-  nodes,
-}: Watched): readonly { atom: string; args: readonly string[] | undefined }[] {
-  return [...nodes].flatMap(
-    ([
-      node,
-      {
-        process: { code },
-        ticks,
-      },
-    ]) =>
-      [...code.names.slice(0, code.relationCount), ...code.channels.keys()].map((name) => {
-        const facts = new Map(
-          ticks.flatMap((each) => each.get(name) ?? []).map((fact) => [keyOfFact(fact), fact]),
-        );
-        return {
-          atom: `${name}@${node}`,
-          args: [...facts.values()].at(-1)?.map((each) => printValue(each)),
-        };
-      }),
-  );
+export function newestFacts({ nodes }: Watched): readonly NewestFact[] {
+  return [...nodes].flatMap(([node, { process, ticks }]) => {
+    const { code, role } = process;
+    return [...code.names.slice(0, code.relationCount), ...code.channels.keys()].map((name) => {
+      const facts = new Map(
+        ticks.flatMap((each) => each.get(name) ?? []).map((fact) => [keyOfFact(fact), fact]),
+      );
+      return {
+        atom: `${name}@${node}`,
+        inRole: `${name}@${role}`,
+        args: [...facts.values()].at(-1)?.map((each) => printValue(each)),
+      };
+    });
+  });
 }
 
 /**

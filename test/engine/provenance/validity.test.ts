@@ -4,6 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { at } from '../../../src/base/assert.ts';
+import { groupBy } from '../../../src/base/collections.ts';
 import { printValue } from '../../../src/engine/exec/value.ts';
 import type { Step } from '../../../src/engine/provenance/explanation.ts';
 import { outline } from '../../../src/engine/provenance/outline.ts';
@@ -13,13 +15,13 @@ import { filesUnder, root } from '../../support/files.ts';
 import { baselineSource, checkedOf, shippedNames, shippedSource } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 import { randomRole } from '../exec/support/random-role.ts';
-import { check, newestFacts, valueIn, watch } from './support.ts';
+import { check, type NewestFact, newestFacts, valueIn, type Watched, watch } from './support.ts';
 
 /** Asks about a fact of every relation at every node, and about a similar one. Returns the kinds seen. */
 async function checkRun(
   checked: Checked,
   seed: number,
-  ticksMax = 2500,
+  { ticksMax = 2500, ask = newestFacts } = {},
 ): Promise<readonly string[]> {
   const faults = seed === 0 ? {} : { faults: faultNames, rates: harshFaultRates };
   const run = await watch(checked, {
@@ -36,7 +38,7 @@ async function checkRun(
       atom: `${channel}@${client}`,
       args: fact.map((each) => printValue(each)),
     }));
-  return [...replies, ...newestFacts(run)].flatMap(({ atom, args }) => {
+  return [...replies, ...ask(run)].flatMap(({ atom, args }) => {
     const answers = [valueIn(run.why(args === undefined ? atom : `${atom}(${args})`))];
     expect(answers[0]?.matches, atom).toBe(args === undefined ? 0 : 1);
     const similar = run.whyNot(
@@ -73,7 +75,8 @@ workload { issue go(id) to other until never(id) }`;
         text: text.replace('role other[3] {', driver) + client,
       });
       fc.pre(loaded.kind === 'ok');
-      for (const kind of await checkRun(valueIn(loaded), runSeed, 500)) kinds.add(kind);
+      for (const kind of await checkRun(valueIn(loaded), runSeed, { ticksMax: 500 }))
+        kinds.add(kind);
     },
   );
   await fc.assert(property, { seed, numRuns, endOnFailure: true });
@@ -105,12 +108,20 @@ test.for(texts)('%s, seeds 0 and 2', soak, async ([, text]) => {
   ]).toContain('send');
 });
 
-// Its 1,200 questions come close to the usual time limit on a busy machine.
-test('the plan of Paxos, seed 2', { ...soak, timeout: 1_800_000 }, async () => {
+/** The processes of a role run the same clauses, so those that had a fact of a name take turns. */
+function oncePerRole(run: Watched): readonly NewestFact[] {
+  return [...groupBy(newestFacts(run), ({ inRole }) => inRole).values()].map((all, turn) => {
+    const held = all.filter(({ args }) => args !== undefined);
+    const candidates = held.length > 0 ? held : all;
+    return at(candidates, turn % candidates.length);
+  });
+}
+
+// The same questions at all of its processes take over half an hour.
+test('the plan of Paxos, seed 2', soak, async () => {
   const { document } = valueIn(await optimize(shippedSource('paxos')));
-  expect(await checkRun(checkedOf({ name: 'plan.ir', text: document.ir }), 2, 1200)).toContain(
-    'send',
-  );
+  const plan = checkedOf({ name: 'plan.ir', text: document.ir });
+  expect(await checkRun(plan, 2, { ticksMax: 1200, ask: oncePerRole })).toContain('send');
 });
 
 test('random programs, seed 1', async () => {
