@@ -5,6 +5,7 @@
 
 import { defined } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
+import { canonicalJson } from '../../base/digest.ts';
 import { memoized } from '../../base/memoized.ts';
 import { err, mapErr, ok, type Result } from '../../base/result.ts';
 import { compileRole } from '../../engine/exec/compile.ts';
@@ -19,12 +20,13 @@ import {
   wireTopology,
 } from '../../engine/exec/topology.ts';
 import { type Fact, keyOfFact } from '../../engine/exec/value.ts';
-import { keyExpression } from '../../language/ir/partition-key.ts';
+import { type KeyTerm, keyExpression } from '../../language/ir/partition-key.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
 import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
 import { partitionsOf } from '../../language/ir/size.ts';
 import type { Lineage } from '../runtime/volume.ts';
 import { planHash } from '../wire/plan-hash.ts';
+import { latestFacts } from './requests.ts';
 import { type Image, restartMember } from './restart.ts';
 import { type Origin, type OriginalStore, type Storage, storageOf } from './storage.ts';
 
@@ -161,10 +163,11 @@ function finishWork(
   return ok({ images, completed });
 }
 
-/** The facts of one relation at one node of the original, by `keyOfFact`. */
+/** The facts of one relation at one node of the original. */
 interface Share {
-  readonly origin: Origin;
-  readonly facts: Map<string, Fact>;
+  /** The store that they come from. They still have its carried columns. */
+  readonly store: OriginalStore;
+  readonly facts: readonly Fact[];
 }
 
 /** The durable state of the original, by `shareName`. */
@@ -196,11 +199,18 @@ function gather(source: Side, images: Images): Result<OriginalState, string> {
       );
     }
     const name = shareName(store, node);
-    const share = state.get(name) ?? { origin: store.origin, facts: new Map() };
-    state.set(name, share);
-    for (const fact of facts) share.facts.set(keyOfFact(fact), fact);
+    const share = state.get(name) ?? { store, facts: [] };
+    state.set(name, { store, facts: [...share.facts, ...facts] });
   }
-  return ok(state);
+  return ok(new Map([...state].map(([name, share]) => [name, merged(source, share)])));
+}
+
+/** Removes repeated facts, and those of a duplicate filter that another partition has superseded. */
+function merged(source: Side, { store, facts: all }: Share): Share {
+  const facts = [...new Map(all.map((fact) => [keyOfFact(fact), fact])).values()];
+  if (store.request?.isFilter !== true) return { store, facts };
+  const { client, id } = store.request.holder;
+  return { store, facts: latestFacts(facts, compileTerms(source, store, [client, id])) };
 }
 
 function distribute(target: Side, state: OriginalState): Result<Images, string> {
@@ -211,23 +221,44 @@ function distribute(target: Side, state: OriginalState): Result<Images, string> 
   }
   const unplaced = new Map(state);
   for (const [node, store] of originalStores(target)) {
-    const share = shareName(store, node);
-    unplaced.delete(share);
-    const all = state.get(share)?.facts.values() ?? [];
-    const { name } = store.relation;
-    const place = placement(target, store);
-    const facts: Fact[] = [];
-    for (const fact of all) {
-      const part = place(fact, node);
-      if (part === null) return err(`the partition key of \`${name}\` fails on a stored fact`);
-      if (part === node.part) facts.push(fact);
-    }
-    defined(images.get(node.name), 'a node with a store has a disk')[store.index] = facts;
+    const name = shareName(store, node);
+    unplaced.delete(name);
+    const share = state.get(name);
+    if (share === undefined || share.facts.length === 0) continue;
+    const facts = factsFor(target, store, node, share);
+    if (facts.kind === 'err') return facts;
+    defined(images.get(node.name), 'a node with a store has a disk')[store.index] = facts.value;
   }
   for (const [name, { facts }] of unplaced) {
-    if (facts.size > 0) return err(`the target has no place for the facts of ${name}`);
+    if (facts.length > 0) return err(`the target has no place for the facts of ${name}`);
   }
   return ok(images);
+}
+
+/** Returns the facts of a share that one node of the target stores. */
+function factsFor(
+  target: Side,
+  store: OriginalStore,
+  node: TopologyNode,
+  share: Share,
+): Result<readonly Fact[], string> {
+  const { name, columns } = store.relation;
+  const hasCarried = store.carried.every(
+    (column, index) => canonicalJson(column) === canonicalJson(share.store.carried[index] ?? null),
+  );
+  if (!hasCarried || store.request?.isCopied === false) {
+    return err(
+      `the target keeps each fact of \`${name}\` with the key of its request, and the source does not store that key; choose a plan that does not partition ${store.origin.role}, or stop the source while \`${name}\` is empty`,
+    );
+  }
+  const place = placement(target, store);
+  const facts: Fact[] = [];
+  for (const fact of share.facts.map((each) => each.slice(0, columns.length))) {
+    const part = place(fact, node);
+    if (part === null) return err(`the partition key of \`${name}\` fails on a stored fact`);
+    if (part === node.part) facts.push(fact);
+  }
+  return ok(facts);
 }
 
 /** Compiles the function from a fact to its partition, which is null if the key is undefined. */
@@ -235,18 +266,23 @@ function placement(
   side: Side,
   store: OriginalStore,
 ): (fact: Fact, at: TopologyNode) => number | null {
-  const { key, relation } = store;
-  if (key === null) return (_, { part }) => part;
+  const { key, request } = store;
+  if (key === null || request?.isCopied) return (_, { part }) => part;
   if (key.length === 0) return () => 0;
-  const columns = relation.columns.map((column, at) => ({ ...column, name: `#${at}` }));
-  const names = columns.map(({ name }) => name);
-  const route = key.map((term) => keyExpression(term, names));
-  const keyOf = compilePartitionKey(side.program, { columns, route }, side.functions);
+  const keyOf = compileTerms(side, store, key);
   const { partitions } = holderOf(side, store);
   return (fact) => {
     const values = keyOf(fact);
     return values === null ? null : partitionOf(values, partitions);
   };
+}
+
+/** Compiles the function from a fact to the values of the terms, which is null if one is undefined. */
+function compileTerms(side: Side, { relation }: OriginalStore, terms: readonly KeyTerm[]) {
+  const columns = relation.columns.map((column, at) => ({ ...column, name: `#${at}` }));
+  const names = columns.map(({ name }) => name);
+  const route = terms.map((term) => keyExpression(term, names));
+  return compilePartitionKey(side.program, { columns, route }, side.functions);
 }
 
 function holderOf({ program }: Side, { role }: OriginalStore): Holder {
@@ -261,8 +297,8 @@ function summary(source: Side, target: Side, state: OriginalState): readonly Car
       const stores = side.stores.filter((store) => store.kind === 'original');
       return stores.filter(({ origin }) => isThis(origin)).map((store) => holderOf(side, store));
     };
-    const shares = [...state.values()].filter(({ origin }) => isThis(origin));
-    const facts = sum(shares.map((share) => share.facts.size));
+    const shares = [...state.values()].filter(({ store }) => isThis(store.origin));
+    const facts = sum(shares.map((share) => share.facts.length));
     return { role, relation, facts, from: holders(source), to: holders(target) };
   };
   return source.original.roles.flatMap((role) =>

@@ -8,13 +8,14 @@ import { defined } from '../../base/assert.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Topology, TopologyNode } from '../../engine/exec/topology.ts';
 import { readsOf } from '../../language/ir/clause.ts';
-import type { Keys, KeyTerm } from '../../language/ir/partition-key.ts';
+import type { KeyTerm } from '../../language/ir/partition-key.ts';
 import type { Program, Relation, Role } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
-import { printType } from '../../language/ir/type.ts';
+import { type Column, printType } from '../../language/ir/type.ts';
 import { parseWitness, type Witness } from '../../proof/certify/witness.ts';
 import type { Lineage } from '../runtime/volume.ts';
 import { type FactCodec, factCodec } from '../wire/fact-codec.ts';
+import { type Division, type RequestStore, requestStore } from './requests.ts';
 
 /** A durable relation of the deployed program. */
 export interface Store {
@@ -38,6 +39,10 @@ export interface OriginalStore extends Store {
   readonly origin: Origin;
   /** The key that divides the facts. Null if the plan has the same partitions as the original. */
   readonly key: readonly KeyTerm[] | null;
+  /** The last columns, which the original lacks. Each holds a key that the plan carries along. */
+  readonly carried: readonly Column[];
+  /** Set if the facts have no key, but are on the partition of the request that they name. */
+  readonly request: RequestStore | null;
 }
 
 export interface Storage {
@@ -49,7 +54,10 @@ interface Tracked {
   readonly content: Origin | Generated;
   readonly name: string;
   readonly roles: readonly string[];
-  readonly keys: ReadonlyMap<string, Keys>;
+  /** The step that has divided each of these roles. */
+  readonly divisions: ReadonlyMap<string, Division>;
+  /** The number of columns that steps have added. */
+  readonly added: number;
 }
 
 /** Accounts for every durable relation of the deployed program, or says which one it cannot. */
@@ -94,23 +102,30 @@ function durableRelations({ relations }: Role): readonly Relation[] {
 }
 
 function track(content: Tracked['content'], name: string, roles: readonly string[]): Tracked {
-  return { content, name, roles, keys: new Map() };
+  return { content, name, roles, divisions: new Map(), added: 0 };
 }
 
 function successors({ roles }: Witness, role: string): readonly string[] {
   return (Object.hasOwn(roles, role) ? roles[role] : undefined) ?? [role];
 }
 
-function follow({ content, name, roles, keys }: Tracked, witness: Witness): Tracked {
+function follow(tracked: Tracked, witness: Witness): Tracked {
+  const { name, roles } = tracked;
   const { argument, subject } = witness;
-  const keysAfter = new Map<string, Keys>();
+  const divisions = new Map<string, Division>();
   for (const role of roles) {
-    const own = role === subject && 'keys' in argument ? argument.keys : keys.get(role);
+    const own = role === subject && 'keys' in argument ? argument : tracked.divisions.get(role);
     if (own === undefined) continue;
-    for (const successor of successors(witness, role)) keysAfter.set(successor, own);
+    for (const successor of successors(witness, role)) divisions.set(successor, own);
   }
-  const rolesAfter = roles.flatMap((role) => successors(witness, role));
-  return { content, name, roles: rolesAfter, keys: keysAfter };
+  const carriers = argument.kind === 'carried-key' ? argument.carriers : [];
+  const isWidened = carriers.some((each) => each.name === name && roles.includes(each.role ?? ''));
+  return {
+    ...tracked,
+    roles: roles.flatMap((role) => successors(witness, role)),
+    divisions,
+    added: tracked.added + Number(isWidened),
+  };
 }
 
 function added({ argument }: Witness): readonly Tracked[] {
@@ -128,23 +143,27 @@ function explain(
   if (typeof first.content === 'string') return ok({ ...store, kind: first.content });
   if (others.length > 0) return err('stands for several relations of the original');
   const origin = first.content;
-  const { name } = store.relation;
+  const { name, columns } = store.relation;
   const originRole = roleNamed(original, origin.role);
   const before = originRole?.relations.find((each) => each.name === origin.relation);
-  if (before === undefined || typesOf(before) !== typesOf(store.relation)) {
+  const width = columns.length - first.added;
+  if (before === undefined || typesOf(before.columns) !== typesOf(columns.slice(0, width))) {
     return err(`has other columns than \`${origin.relation}\` of the original`);
   }
-  const kept = { ...store, kind: 'original', origin } as const;
+  const carried = columns.slice(width);
+  const kept = { ...store, kind: 'original', origin, carried, request: null } as const;
   if (role.parts === null || originRole?.parts !== null) {
     return ok({ ...kept, key: null });
   }
-  const keys = first.keys.get(role.name) ?? {};
-  const key = (Object.hasOwn(keys, name) ? keys[name] : undefined) ?? [];
-  // Only a relation that no clause reads may lack a key, and it does not matter where its facts are.
+  const division = first.divisions.get(role.name) ?? { keys: {} };
+  const key = (Object.hasOwn(division.keys, name) ? division.keys[name] : undefined) ?? [];
+  // It does not matter where the facts of a relation are that no clause reads.
   const isRead = role.clauses.some((clause) => readsOf(clause).includes(name));
-  return key.length === 0 && isRead ? err('is partitioned without a key') : ok({ ...kept, key });
+  if (key.length > 0 || !isRead) return ok({ ...kept, key });
+  const request = requestStore(role, division, name);
+  return request === null ? err('is partitioned without a key') : ok({ ...kept, key, request });
 }
 
-function typesOf({ columns }: Relation): string {
+function typesOf(columns: readonly Column[]): string {
   return columns.map(({ type }) => printType(type)).join(', ');
 }

@@ -75,9 +75,55 @@ const holdsAcknowledged =
   (node: string, relation: string): Case['invariant'] =>
   (stored, acknowledged) => [missing(acknowledged, column(stored(node, relation), 0)), []];
 
+/** Each partition gets its own `lastId`. */
+export const duplicateFilter: Case = {
+  name: 'a duplicate filter',
+  rules: ['partition/requests'],
+  text: behindFront(`durable relation lastId(c: client, id: int) key (c)
+    durable relation cell(id: int, k: int, c: client)
+    old(c, id) :- put(c, id, _), lastId(c, l), id <= l
+    fresh(c, id, k) :- put(c, id, k), !old(c, id)
+    lastId(c, id) :+ fresh(c, id, _)
+    lastId(c, id) :+ lastId(c, id), !fresh(c, _, _)
+    cell(id, k, c) :+ fresh(c, id, k), !cell(id, k, _)
+    persist cell
+    done@c(id) :~ put(c, id, _)`).replace('role server', 'role server sequential'),
+  invariant: (stored) => {
+    const byId = stored('server', 'cell').map(([id, , client]) => [client, id] as const);
+    return [stored('server', 'lastId'), [...new Map(byId)].sort()];
+  },
+};
+
+/** `logged` and `asked` get the key of their request as a further column. */
+export const carriedKey = `
+role client external
+role bank {
+  owner(k, c) :- claim(c, _, k)
+  persist owner
+  waiting(c, id, k) :- claim(c, id, k)
+  waiting(c, id, k) :+ waiting(c, id, k), !logged(c, id)
+  record@a(c, id, k) :~ claim(c, id, k), auditor(a)
+  rival@c(id, o) :~ logged(c, id), waiting(c, id, k), owner(k, o)
+}
+role auditor {
+  durable relation asked(c: client, id: int)
+  asked(c, id) :- record(c, id, _)
+  persist asked
+  logged@b(c, id) :~ stable asked(c, id), bank(b)
+}
+channel claim(c: client, id: int, k: int): client -> bank
+channel record(c: client, id: int, k: int): bank -> auditor
+channel logged(c: client, id: int): auditor -> bank
+channel rival(id: int, o: client): bank -> client
+workload {
+  issue claim(me, id, key) to bank until rival(id, _)
+  keys 8
+}`;
+
 export const cases: readonly Case[] = [
   slowPath,
   coHashing,
+  duplicateFilter,
   {
     name: 'a key that is an expression',
     rules: ['partition/dependencies'],

@@ -1,4 +1,6 @@
 /** Migrations between the shipped protocols and their plans, in the simulator. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { shippedText } from '../../../bench/shipped.ts';
 import { rules } from '../../../rules/index.ts';
@@ -14,6 +16,7 @@ import { type Images, programDifference } from '../../../src/service/migrate/sta
 import type { Lineage } from '../../../src/service/runtime/volume.ts';
 import { load } from '../../engine/verify/support.ts';
 import { randomProgramFor } from '../../rules/support/fuzz.ts';
+import { root } from '../../support/files.ts';
 import { shipped, shippedServiceNames } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 import { asWritten, canonical, carry, optimized, plansBy, Run, withPartitions } from './support.ts';
@@ -66,6 +69,13 @@ const seeds = [1, 11, 21, 31, 41, 51];
 test.each(durableNames)('%s keeps its state through its plans', soak, async (name) => {
   const plan = await optimized(shippedText(name));
   expect(programDifference(load(printProgram(plan.original)), shipped(name))).toBeNull();
+  for (const seed of seeds) tour(plan, seed);
+});
+
+test('a draft with a duplicate filter keeps its state through its plans', soak, async () => {
+  const file = join(root, 'test/data/programs/drafts/primary-backup-dedup.ir');
+  const plan = await optimized(readFileSync(file, 'utf8'));
+  expect(plan.steps.map(({ rule }) => rule)).toContain('partition/requests');
   for (const seed of seeds) tour(plan, seed);
 });
 

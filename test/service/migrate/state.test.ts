@@ -5,7 +5,7 @@ import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { type Images, migrateState } from '../../../src/service/migrate/state.ts';
 import type { Lineage } from '../../../src/service/runtime/volume.ts';
 import { load } from '../../engine/verify/support.ts';
-import { type Case, cases, coHashing, slowPath } from './programs.ts';
+import { type Case, carriedKey, cases, coHashing, duplicateFilter, slowPath } from './programs.ts';
 import {
   asWritten,
   canonical,
@@ -95,12 +95,51 @@ test('a waiting message is handled if its term is on disk, and otherwise reporte
   expect(restarted.some(({ lostMessages }) => lostMessages === 0)).toBe(true);
 });
 
+const finalImages = (plan: Lineage): Images => new Run(plan, { seed, commands }).until().images;
+
+const planWithCarriedKey = async (): Promise<Lineage> =>
+  at(await plansBy('normalize/carry-key', asWritten(load(carriedKey)), solver), 0);
+
+test('every partition of a duplicate filter learns the last request of each client', async () => {
+  const plan = await planOf(duplicateFilter);
+  const [original, wider] = [asWritten(plan.original), withPartitions(plan, 3)];
+  const images = finalImages(plan);
+  const last = factsOf(plan.original, carry(plan, images, original).images, 'server', 'lastId');
+  const tables = Object.values(canonical(carry(plan, images, wider).images)).map(([ids]) => ids);
+  expect(last).toHaveLength(migrationOptions.clients);
+  expect(tables).toEqual([last, last, last]);
+});
+
+test('a carried key stays between plans, and the original loses it', async () => {
+  const plan = await planWithCarriedKey();
+  const images = finalImages(plan);
+  const stored = Object.values(canonical(images)).flat(2);
+  const { images: hub } = carry(plan, images, asWritten(plan.original));
+  expect(stored.map(({ length }) => length)).toEqual(Array(commands).fill(3));
+  expect(canonical(carry(plan, images, plan).images)).toEqual(canonical(images));
+  expect(canonical(hub)).toEqual({ auditor: [stored.map((fact) => fact.slice(0, 2))] });
+});
+
 describe('a state that cannot be carried is refused', () => {
   const refusal = (from: Lineage, images: Images, to: Lineage) => {
     const result = migrateState(from, images, to, migrationOptions);
     return result.kind === 'err' ? result.error : 'no refusal';
   };
-  const finalImages = (plan: Lineage): Images => new Run(plan, { seed, commands }).until().images;
+
+  test('facts that lack a key which the target carries', async () => {
+    const plan = await planWithCarriedKey();
+    const original = asWritten(plan.original);
+    expect(refusal(original, finalImages(original), plan)).toMatch(/`asked` with the key of its/);
+  });
+
+  test('a duplicate filter whose copies would all send a message', async () => {
+    const reminder = 'timer again every 50\n done@c(id) :~ again(), lastId(c, id)\n persist cell';
+    const text = duplicateFilter.text.replace('persist cell', reminder);
+    const plan = await planOf({ ...duplicateFilter, text });
+    const original = asWritten(plan.original);
+    const { images } = new Run(original, { seed, commands }).until(commands);
+    expect(refusal(original, images, plan)).toMatch(/`lastId` with the key of its request/);
+  });
 
   test('facts in the wrong partition', async () => {
     const plan = await planOf(coHashing);

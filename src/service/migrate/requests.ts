@@ -1,0 +1,77 @@
+/**
+ * Relations that have no key, because their facts stay on the partition of a client's request
+ * (ADR 33). The partitions of a duplicate filter each have a table of their own.
+ */
+
+import { at, defined } from '../../base/assert.ts';
+import { groupBy, repeatUntilStable } from '../../base/collections.ts';
+import { compareValues, type Fact, keyOfFact } from '../../engine/exec/value.ts';
+import { type Clause, namesReadBy } from '../../language/ir/clause.ts';
+import type { Keys } from '../../language/ir/partition-key.ts';
+import type { Role } from '../../language/ir/program.ts';
+import type { RequestHolder, Requests } from '../../language/ir/requests.ts';
+
+/** How a step has divided the facts of a role. */
+export interface Division {
+  readonly keys: Keys;
+  readonly requests?: Requests;
+}
+
+export interface RequestStore {
+  readonly holder: RequestHolder;
+  /** True for a table of a duplicate filter. Only a client's latest request in it has any effect. */
+  readonly isFilter: boolean;
+  /** True if every partition may get all facts. */
+  readonly isCopied: boolean;
+}
+
+/** Returns null if the relation names no request. */
+export function requestStore(role: Role, division: Division, name: string): RequestStore | null {
+  const { holders = [], filter } = division.requests ?? {};
+  const holder = holders.find((each) => each.name === name);
+  if (holder === undefined) return null;
+  const tables = filter?.tables ?? [];
+  const isFilter = tables.includes(name);
+  const divided = [...Object.keys(division.keys), ...holders.map((each) => each.name)];
+  return { holder, isFilter, isCopied: isFilter && !actsAlone(role, tables, divided) };
+}
+
+/**
+ * Checks whether a row of the tables can cause a message or a write without a fact that only one
+ * partition has. Every copy of that row would then do so.
+ */
+function actsAlone({ clauses }: Role, tables: readonly string[], divided: readonly string[]) {
+  const copied = new Set(tables);
+  const isAnchor = (name: string): boolean => divided.includes(name) && !copied.has(name);
+  const firesEverywhere = (clause: Clause): boolean =>
+    namesReadBy(clause).some((name) => copied.has(name)) &&
+    !clause.body.some(
+      (each) => 'atom' in each && each.kind !== 'negated' && isAnchor(each.atom.relation),
+    );
+  const local = clauses.filter(({ kind }) => kind === 'now');
+  repeatUntilStable(copied, () => {
+    for (const { head } of local.filter(firesEverywhere)) copied.add(head.relation);
+  });
+  const effects = clauses.filter(
+    ({ kind, head }) => kind !== 'now' && !tables.includes(head.relation),
+  );
+  return effects.some(firesEverywhere);
+}
+
+/** Keeps the facts of each client's latest request. `requestOf` returns a client and an id. */
+export function latestFacts(
+  facts: readonly Fact[],
+  requestOf: (fact: Fact) => Fact | null,
+): readonly Fact[] {
+  const named = facts.map((fact) => {
+    const request = defined(requestOf(fact), 'a stored fact names a request');
+    return { fact, client: keyOfFact(request.slice(0, 1)), id: at(request, 1) };
+  });
+  return [...groupBy(named, ({ client }) => client).values()].flatMap((own) => {
+    const latest = at(
+      own.toSorted((a, b) => compareValues(b.id, a.id)),
+      0,
+    ).id;
+    return own.filter(({ id }) => id === latest).map(({ fact }) => fact);
+  });
+}
