@@ -1,4 +1,4 @@
-/** A plan keeps the buckets of its program, so that `apply` can change it, unless it may be fixed. */
+/** When a plan keeps the buckets of its program, so that `apply` can change it (ADR 64). */
 
 import { expect, test } from 'vitest';
 import { type OptimizeOptions, optimize } from '../../src/index.ts';
@@ -47,7 +47,9 @@ test('a durable role without keys keeps its replies on the fast path', soak, asy
 });
 
 test('a volatile role gets no groups, because they would not crash together', soak, async () => {
-  const { plan, design, declined } = await planOf(counters.replace('durable ', ''));
+  const { plan, design, declined } = await planOf(counters.replace('durable ', ''), {
+    movable: true,
+  });
   expect(plan.groups).toBeUndefined();
   expect(design).toMatchObject({ counters: { keys: null } });
   expect(declined.map(({ reason }) => reason)).toContainEqual(
@@ -56,16 +58,22 @@ test('a volatile role gets no groups, because they would not crash together', so
 });
 
 test.for([
-  ['without a log', behindFront],
-  ['with a log', `${behindFront}\nreplicate all by raft tolerating 1`],
-] as const)('one of two roles %s is divided only in a fixed plan', soak, async ([, text]) => {
+  ['without a log', behindFront, '--movable'],
+  ['with a log', `${behindFront}\nreplicate all by raft tolerating 1`, '--fixed'],
+] as const)('one of two roles %s is divided only in a fixed plan', soak, async ([, text, flag]) => {
   const isDivided = ({ plan }: Awaited<ReturnType<typeof planOf>>): boolean =>
     plan.roles.some(
       ({ origin, instances, groups = 1 }) => origin === 'store' && instances * groups > 1,
     );
-  const managed = await planOf(text, { machinesMax: 20 });
+  const managed = await planOf(text, { machinesMax: 20, movable: flag === '--movable' });
   expect([isDivided(managed), typeof managed.directory]).toEqual([false, 'string']);
-  expect(JSON.stringify([managed.blocked, managed.declined])).toContain('--fixed');
+  expect(JSON.stringify([managed.blocked, managed.declined])).toContain(flag);
   const fixed = await planOf(text, { machinesMax: 20, fixed: true });
   expect([isDivided(fixed), fixed.directory]).toEqual([true, undefined]);
+});
+
+test('by default, a program without a log gives up its buckets for partitions', soak, async () => {
+  const { plan, directory } = await planOf(behindFront);
+  expect(plan.roles.find(({ origin }) => origin === 'store')?.instances).toBeGreaterThan(1);
+  expect(directory).toBeUndefined();
 });
