@@ -34,7 +34,7 @@ test('nor under the name of a counter that the protocol does not use', soak, asy
 
 /**
  * Lets a driver send one message on every client channel per command, with `value` in each integer
- * column. The examples have no workload, and need not answer.
+ * column. It replaces the workload of an example, which need not answer.
  */
 function driven(program: Program, value: string): Program {
   const sent = program.channels.filter(({ from }) => from === 'client');
@@ -42,7 +42,7 @@ function driven(program: Program, value: string): Program {
     const args = columns.map(({ type }) => (type.kind === 'id' ? 'c' : value));
     return `${name}@s(${args.join(', ')}) :~ drive(c, id), ${baseRole(program, to)}(s)`;
   });
-  return load(`${printProgram(program).replaceAll(': client -> ', ': driver -> ')}
+  return load(`${printProgram({ ...program, workload: null }).replaceAll(': client -> ', ': driver -> ')}
     role driver { ${sends.join('  ')}  driven@c(id) :~ drive(c, id) }
     channel drive(c: client, id: int): client -> driver
     channel driven(id: int): driver -> client
