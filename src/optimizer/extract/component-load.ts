@@ -312,10 +312,14 @@ interface KeptRelation {
   readonly isRing: boolean;
 }
 
-/** Returns the derived events that never occurred in the profile, such as the steps of a move. */
+/**
+ * Returns the derived events that never occurred in the profile, such as the steps of a move. A program
+ * with a log has none, because its checkpoints do occur, although a profile ends before the first.
+ */
 function idleEvents(program: Program, load: RoleLoad): ReadonlySet<string> {
   const role = roleNamed(program, load.role);
-  if (role === undefined) return new Set();
+  const hasLog = program.written?.roles.some(({ log }) => log !== undefined) ?? false;
+  if (role === undefined || hasLog) return new Set();
   const events = eventRelations(program, role);
   const local = role.clauses.filter(({ kind }) => kind === 'now');
   const idle = [...groupBy(local, ({ head }) => head.relation)].filter(
