@@ -8,7 +8,7 @@ import { groupBy, repeatUntilStable } from '../../base/collections.ts';
 import { compareValues, type Fact, keyOfFact } from '../../engine/exec/value.ts';
 import { type Clause, namesReadBy } from '../../language/ir/clause.ts';
 import type { Keys } from '../../language/ir/partition-key.ts';
-import type { Role } from '../../language/ir/program.ts';
+import type { Relation, Role } from '../../language/ir/program.ts';
 import type { RequestHolder, Requests } from '../../language/ir/requests.ts';
 
 /** How a step has divided the facts of a role. */
@@ -26,22 +26,28 @@ export interface RequestStore {
 }
 
 /** Returns null if the relation names no request. */
-export function requestStore(role: Role, division: Division, name: string): RequestStore | null {
+export function requestStore(
+  role: Role,
+  division: Division,
+  relation: Relation,
+): RequestStore | null {
+  const { name, columns } = relation;
   const { holders = [], filter } = division.requests ?? {};
   const holder = holders.find((each) => each.name === name);
   if (holder === undefined) return null;
-  const tables = filter?.tables ?? [];
-  const isFilter = tables.includes(name);
+  const isFilter = filter?.tables.includes(name) ?? false;
+  // A partition may change or delete any other row, and the next migration would find its old copies.
+  const isFinal = name === filter?.latest && columns.length === 2 && typeof holder.id === 'number';
   const divided = [...Object.keys(division.keys), ...holders.map((each) => each.name)];
-  return { holder, isFilter, isCopied: isFilter && !actsAlone(role, tables, divided) };
+  return { holder, isFilter, isCopied: isFinal && !actsAlone(role, name, divided) };
 }
 
 /**
- * Checks whether a row of the tables can cause a message or a write without a fact that only one
+ * Checks whether a row of the table can cause a message or a write without a fact that only one
  * partition has. Every copy of that row would then do so.
  */
-function actsAlone({ clauses }: Role, tables: readonly string[], divided: readonly string[]) {
-  const copied = new Set(tables);
+function actsAlone({ clauses }: Role, table: string, divided: readonly string[]) {
+  const copied = new Set([table]);
   const isAnchor = (name: string): boolean => divided.includes(name) && !copied.has(name);
   const firesEverywhere = (clause: Clause): boolean =>
     namesReadBy(clause).some((name) => copied.has(name)) &&
@@ -52,9 +58,7 @@ function actsAlone({ clauses }: Role, tables: readonly string[], divided: readon
   repeatUntilStable(copied, () => {
     for (const { head } of local.filter(firesEverywhere)) copied.add(head.relation);
   });
-  const effects = clauses.filter(
-    ({ kind, head }) => kind !== 'now' && !tables.includes(head.relation),
-  );
+  const effects = clauses.filter(({ kind, head }) => kind !== 'now' && head.relation !== table);
   return effects.some(firesEverywhere);
 }
 
@@ -68,10 +72,7 @@ export function latestFacts(
     return { fact, client: keyOfFact(request.slice(0, 1)), id: at(request, 1) };
   });
   return [...groupBy(named, ({ client }) => client).values()].flatMap((own) => {
-    const latest = at(
-      own.toSorted((a, b) => compareValues(b.id, a.id)),
-      0,
-    ).id;
-    return own.filter(({ id }) => id === latest).map(({ fact }) => fact);
+    const ids = own.map(({ id }) => id).sort(compareValues);
+    return own.filter(({ id }) => id === ids.at(-1)).map(({ fact }) => fact);
   });
 }

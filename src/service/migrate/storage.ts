@@ -160,7 +160,7 @@ function explain(
   // It does not matter where the facts of a relation are that no clause reads.
   const isRead = role.clauses.some((clause) => readsOf(clause).includes(name));
   if (key.length > 0 || !isRead) return ok({ ...kept, key });
-  const request = requestStore(role, division, name);
+  const request = requestStore(role, division, store.relation);
   return request === null ? err('is partitioned without a key') : ok({ ...kept, key, request });
 }
 

@@ -141,6 +141,18 @@ describe('a state that cannot be carried is refused', () => {
     expect(refusal(original, images, plan)).toMatch(/`lastId` with the key of its request/);
   });
 
+  test('a duplicate filter whose rows hold more than a request', async () => {
+    const text = duplicateFilter.text
+      .replace('id: int) key (c)', 'id: int, note: int) key (c)')
+      .replace('lastId(c, id) :+ fresh', 'lastId(c, id, 0) :+ fresh')
+      .replace('lastId(c, id) :+ lastId(c, id)', 'lastId(c, id, x) :+ lastId(c, id, x)')
+      .replace('lastId(c, l)', 'lastId(c, l, _)');
+    const plan = await planOf({ ...duplicateFilter, text });
+    const original = asWritten(plan.original);
+    expect(refusal(original, finalImages(original), plan)).toMatch(/`lastId` with the key of its/);
+    expect(refusal(plan, finalImages(plan), original)).toBe('no refusal');
+  });
+
   test('facts in the wrong partition', async () => {
     const plan = await planOf(coHashing);
     const images = [...finalImages(plan)];
