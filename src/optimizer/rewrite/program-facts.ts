@@ -1,7 +1,6 @@
 /** Measurements and checks that passes use to decide on a rewrite. */
 
 import type { Program } from '../../language/ir/program.ts';
-import type { StepCertificate } from '../../proof/certify/proof.ts';
 import type { Witness } from '../../proof/certify/witness.ts';
 import type { Solver } from '../../proof/smt/solver.ts';
 
@@ -23,7 +22,7 @@ export interface ProgramFacts {
         witness: Witness,
         solver: Solver,
         signal?: AbortSignal,
-      ) => Promise<Pick<StepCertificate, 'problems' | 'unproved'>>)
+      ) => Promise<{ readonly problems: readonly string[]; readonly unproved?: string }>)
     | null;
   /** The number of replicas that this search gives to state with stale reads. */
   readonly replicas: number;
