@@ -8,6 +8,7 @@ import { at } from '../../base/assert.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import type { FaultName } from '../../engine/sim/faults.ts';
 import { defaultSimulationOptions, simulate } from '../../engine/sim/simulate.ts';
+import { withFewerKeys } from '../../engine/sim/workload.ts';
 import { checkSimulatedHistory } from '../../engine/verify/random/observed-history.ts';
 import type { Program, Workload } from '../../language/ir/program.ts';
 import { applyReplacements } from '../../language/plan/changes.ts';
@@ -123,7 +124,7 @@ const keyLimits = [Number.POSITIVE_INFINITY, 30, 3];
 function brokenBy(context: TrialContext, edited: Program): string | null {
   const original = context.checked.program;
   for (const keys of new Set(keyLimits.map((max) => Math.min(max, edited.workload?.keys ?? 1)))) {
-    const [before, after] = [withWorkload(original, { keys }), withWorkload(edited, { keys })];
+    const [before, after] = [withFewerKeys(original, keys), withFewerKeys(edited, keys)];
     const violated = newViolation(context, before, after);
     if (violated !== null) return violated;
   }

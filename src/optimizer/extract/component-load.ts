@@ -14,7 +14,12 @@ import { eventRelations } from '../../language/ir/events.ts';
 import { callsIn, type Expression } from '../../language/ir/expression.ts';
 import { expressionsOf } from '../../language/ir/pattern.ts';
 import type { Channel, Program, Role } from '../../language/ir/program.ts';
-import { channelNamed, inboundChannels, roleNamed } from '../../language/ir/schema.ts';
+import {
+  channelNamed,
+  inboundChannels,
+  isReplicated,
+  roleNamed,
+} from '../../language/ir/schema.ts';
 import { partitionsOf } from '../../language/ir/size.ts';
 import {
   type KeyDistribution,
@@ -114,7 +119,7 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
     facts.filter((clause) => expressionsOf(clause).flatMap(callsIn).includes(name));
   const convertsPacks = count([...calling('pack'), ...calling('unpack')]) > 0;
   const largestBytes = Math.max(0, ...received.map(({ traffic }) => traffic.bytes));
-  const kept = keptRelations(view, load, idleEvents(measured.program, load));
+  const kept = keptRelations(view, load, idleEventsIn(measured.program)(load));
   const { largeRelations = [], deferredWrites = {} } = measured.profile.saturation ?? {};
   const large = kept.filter(({ name }) => largeRelations.includes(`${load.role}.${name}`));
   const filled = kept.filter(({ isOverwritten }) => !isOverwritten);
@@ -318,8 +323,7 @@ interface KeptRelation {
  */
 function idleEvents(program: Program, load: RoleLoad): ReadonlySet<string> {
   const role = roleNamed(program, load.role);
-  const hasLog = program.written?.roles.some(({ log }) => log !== undefined) ?? false;
-  if (role === undefined || hasLog) return new Set();
+  if (role === undefined || isReplicated(program.written ?? program)) return new Set();
   const events = eventRelations(program, role);
   const local = role.clauses.filter(({ kind }) => kind === 'now');
   const idle = [...groupBy(local, ({ head }) => head.relation)].filter(
@@ -327,6 +331,10 @@ function idleEvents(program: Program, load: RoleLoad): ReadonlySet<string> {
   );
   return new Set(idle.map(([name]) => name));
 }
+
+const idleEventsIn = memoized((program: Program) =>
+  memoized((load: RoleLoad) => idleEvents(program, load)),
+);
 
 /** Returns the relations in which commands leave facts for later ticks. An `idle` event ends none. */
 function keptRelations(

@@ -84,7 +84,7 @@ export async function normalize(base: Program, options: NormalizeOptions): Promi
           taken = { ...step, assumed: outcome.assumed };
           break;
         }
-        const { kind: _kind, blockedBy: _flag, ...rejection } = outcome;
+        const { kind: _kind, ...rejection } = outcome;
         declined.set(key, { rule: rule.name, at, ...rejection });
       }
       if (taken !== null) break;
