@@ -34,7 +34,7 @@ export interface StepCertificate {
   readonly assumptions: readonly string[];
   /** Why the argument failed, or else its open obligations. Empty if it is certified. */
   readonly problems: readonly string[];
-  /** The title of the first claim that the solver did not prove. */
+  /** The title of the first claim that fails the step, or else of the first that is left open. */
   readonly unproved?: string;
 }
 
@@ -190,7 +190,7 @@ export class Proof {
 
   /** Derives the status of the step from the verdicts and the premises that they used. */
   #certificateOf(checked: readonly Checked[]): StepCertificate {
-    const failures: string[] = [];
+    const refuted: string[] = [];
     for (const { claim, check, used } of checked) {
       for (const { standing, text } of used) {
         if (standing === 'assumed') this.assume(text);
@@ -199,9 +199,11 @@ export class Proof {
       if (check.verdict === 'proved') continue;
       if (check.verdict === 'unknown') this.leaveOpen(`no answer from the solver: ${claim.title}`);
       else if (claim.isSufficient === true) this.leaveOpen(`not proved: ${claim.title}`);
-      else failures.push(`does not follow: ${claim.title}`);
+      else refuted.push(claim.title);
     }
-    const unproved = checked.find(({ check }) => check.verdict !== 'proved')?.claim.title;
+    const failures = refuted.map((title) => `does not follow: ${title}`);
+    const unproved =
+      refuted[0] ?? checked.find(({ check }) => check.verdict !== 'proved')?.claim.title;
     const otherwise = this.#open.size > 0 ? 'uncertified' : 'certified';
     return {
       status: failures.length > 0 ? 'failed' : otherwise,
