@@ -37,16 +37,25 @@ export function requestStore(
   if (holder === undefined) return null;
   const isFilter = filter?.tables.includes(name) ?? false;
   // A partition may change or delete any other row, and the next migration would find its old copies.
-  const isFinal = name === filter?.latest && columns.length === 2 && typeof holder.id === 'number';
+  const holdsOnlyLatestId =
+    name === filter?.latest && columns.length === 2 && typeof holder.id === 'number';
   const divided = [...Object.keys(division.keys), ...holders.map((each) => each.name)];
-  return { holder, isFilter, isCopied: isFinal && !actsAlone(role, name, divided) };
+  return {
+    holder,
+    isFilter,
+    isCopied: holdsOnlyLatestId && !copiesRepeatEffects(role, name, divided),
+  };
 }
 
 /**
  * Checks whether a row of the table can cause a message or a write without a fact that only one
  * partition has. Every copy of that row would then do so.
  */
-function actsAlone({ clauses }: Role, table: string, divided: readonly string[]) {
+function copiesRepeatEffects(
+  { clauses }: Role,
+  table: string,
+  divided: readonly string[],
+): boolean {
   const copied = new Set([table]);
   const isAnchor = (name: string): boolean => divided.includes(name) && !copied.has(name);
   const firesEverywhere = (clause: Clause): boolean =>

@@ -3,8 +3,8 @@
  * state that the original would have from the source, and distributes that over the target.
  */
 
-import { defined } from '../../base/assert.ts';
-import { sum } from '../../base/collections.ts';
+import { at, defined } from '../../base/assert.ts';
+import { groupBy, sum } from '../../base/collections.ts';
 import { canonicalJson } from '../../base/digest.ts';
 import { memoized } from '../../base/memoized.ts';
 import { err, mapErr, ok, type Result } from '../../base/result.ts';
@@ -187,7 +187,7 @@ function* originalStores(side: Side): Iterable<readonly [TopologyNode, OriginalS
 }
 
 function gather(source: Side, images: Images): Result<OriginalState, string> {
-  const state = new Map<string, Share>();
+  const parts: (Share & { readonly name: string })[] = [];
   for (const [node, store] of originalStores(source)) {
     const facts = defined(images.get(node.name)?.[store.index], 'the source is complete');
     const place = placement(source, store);
@@ -198,15 +198,16 @@ function gather(source: Side, images: Images): Result<OriginalState, string> {
         `${node.name} holds facts of \`${store.relation.name}\` that belong to another partition; check that --functions is the file that the source ran with, and that clients followed the plan's routes`,
       );
     }
-    const name = shareName(store, node);
-    const share = state.get(name) ?? { store, facts: [] };
-    state.set(name, { store, facts: [...share.facts, ...facts] });
+    parts.push({ name: shareName(store, node), store, facts });
   }
-  return ok(new Map([...state].map(([name, share]) => [name, merged(source, share)])));
+  const byName = [...groupBy(parts, ({ name }) => name)];
+  return ok(new Map(byName.map(([name, own]) => [name, merged(source, own)])));
 }
 
 /** Removes repeated facts, and those of a duplicate filter that another partition has superseded. */
-function merged(source: Side, { store, facts: all }: Share): Share {
+function merged(source: Side, parts: readonly Share[]): Share {
+  const { store } = at(parts, parts.length - 1);
+  const all = parts.flatMap((part) => part.facts);
   const facts = [...new Map(all.map((fact) => [keyOfFact(fact), fact])).values()];
   if (store.request?.isFilter !== true) return { store, facts };
   const { client, id } = store.request.holder;
@@ -253,7 +254,8 @@ function factsFor(
   }
   const place = placement(target, store);
   const facts: Fact[] = [];
-  for (const fact of share.facts.map((each) => each.slice(0, columns.length))) {
+  for (const stored of share.facts) {
+    const fact = stored.length > columns.length ? stored.slice(0, columns.length) : stored;
     const part = place(fact, node);
     if (part === null) return err(`the partition key of \`${name}\` fails on a stored fact`);
     if (part === node.part) facts.push(fact);
@@ -265,7 +267,7 @@ function factsFor(
 function placement(
   side: Side,
   store: OriginalStore,
-): (fact: Fact, at: TopologyNode) => number | null {
+): (fact: Fact, node: TopologyNode) => number | null {
   const { key, request } = store;
   if (key === null || request?.isCopied) return (_, { part }) => part;
   if (key.length === 0) return () => 0;
@@ -279,7 +281,7 @@ function placement(
 
 /** Compiles the function from a fact to the values of the terms, which is null if one is undefined. */
 function compileTerms(side: Side, { relation }: OriginalStore, terms: readonly KeyTerm[]) {
-  const columns = relation.columns.map((column, at) => ({ ...column, name: `#${at}` }));
+  const columns = relation.columns.map((column, index) => ({ ...column, name: `#${index}` }));
   const names = columns.map(({ name }) => name);
   const route = terms.map((term) => keyExpression(term, names));
   return compilePartitionKey(side.program, { columns, route }, side.functions);
