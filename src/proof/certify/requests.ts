@@ -54,6 +54,7 @@ import {
   type Unshared,
 } from './product.ts';
 import { covered, demand, type Premise, type Statement } from './proof.ts';
+import { checkRequestOrder } from './request-order.ts';
 import { oldChannel, type Step, unwatched } from './rewrite.ts';
 import {
   arbitraryTick,
@@ -166,9 +167,10 @@ export class RequestArgument implements Unshared {
     const member = baseRole(before, this.#role.name);
     assumeIdentity(this.#step, this.#requests.holders);
     for (const role of before.roles) this.#claimHomes(role);
-    const { filter } = this.#requests;
+    const { holders, filter } = this.#requests;
     if (filter === null) return;
     this.#checkTables(related, filter);
+    checkRequestOrder({ program: before, role: this.#role, holders, filter });
     this.#claimArrived(filter);
     for (const name of filter.tables) this.#claimTable(related, name);
     for (const tick of [related.original, at(related.ticks, 0)(PARTITION)]) {

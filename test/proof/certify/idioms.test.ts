@@ -132,6 +132,46 @@ describe('a duplicate filter', () => {
   });
 });
 
+describe('the order of the requests at a filter', () => {
+  const { fires } = ruleNamed('partition/requests').examples;
+  const throughFront = (clauses: string): string =>
+    at(fires, 0)
+      .program.replace('added@c(id) :~ add(c, id, _)', 'ack@f(c, id) :~ add(c, id, _), front(f)')
+      .replace('role front {', `role front {\n${clauses}`)
+      .replace('channel added(id: int): server', 'channel added(id: int): front')
+      .concat('channel ack(c: client, id: int): server -> front');
+
+  /** Returns the checker's problems with the first step of the rule, which lacks one condition. */
+  async function problemsWithout(condition: string, program: string): Promise<readonly string[]> {
+    const steps = await stepsOf(ruleNamed('partition/requests', condition), load(program), solver);
+    const own = steps.filter(({ witness }) => witness.subject === 'server');
+    return (await certify(at(own, 0), solver)).problems;
+  }
+
+  test('is lost if several members have a filter', async () => {
+    const program = at(fires, 0).program.replace('role server', 'role server[2]');
+    expect(await problemsWithout('one-receiver', program)).toEqual([
+      'a retry of `add` may reach the filter of another member',
+    ]);
+  });
+
+  test.for([
+    ['at once', 'added@c(id) :~ write(c, id, _)'],
+    ['in one of two clauses', 'added@c(id) :~ ack(c, id)\nadded@c(id) :~ write(c, id, 0)'],
+    ['after any acknowledgement', 'added@c(id) :~ write(c, id, _), ack(c, _)'],
+    ['from a table', 'open(c, id) :- write(c, id, _)\npersist open\nadded@c(id) :~ open(c, id)'],
+  ] as const)('is lost if a proxy answers %s', async ([, clauses]) => {
+    expect(await problemsWithout('answers-wait', throughFront(clauses))).toEqual([
+      '`added` may be sent before its request has reached the filter',
+    ]);
+  });
+
+  test('is kept if a proxy answers from a table of acknowledgements', async () => {
+    const clauses = 'got(c, (0, id)) :- ack(c, id)\npersist got\nadded@c(p.1) :~ got(c, p)';
+    expect(await problemsWithout('answers-wait', throughFront(clauses))).toEqual([]);
+  });
+});
+
 describe('a carried key', () => {
   test('assumes that a volatile counter is not reset', async () => {
     expect(await certify(await exampleStep('normalize/carry-key', 0), solver)).toMatchObject({
