@@ -19,7 +19,7 @@ import { type Expression, subexpressions, WILDCARD } from '../../language/ir/exp
 import { keyColumn } from '../../language/ir/partition-key.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
 import type { DuplicateFilter, RequestHolder } from '../../language/ir/requests.ts';
-import { channelNamed } from '../../language/ir/schema.ts';
+import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
 import { membersOf } from '../../language/ir/size.ts';
 import { covered } from './proof.ts';
 import { relationNamed } from './tick.ts';
@@ -41,14 +41,35 @@ export function checkRequestOrder(filtering: Filtering): void {
 /** Another member could answer a retry, while the first copy is still on its way. */
 function checkOneReceiver({ program, role, holders, filter }: Filtering): void {
   if (membersOf(program, role.name) === 1) return;
-  const onEveryMember = role.clauses.filter(
-    ({ kind, body }) => kind === 'now' && !body.flatMap(expressionsIn).some(mentionsMe),
+  const onEveryMember = role.clauses.filter((clause) =>
+    clause.kind === 'send'
+      ? !selectsReceiver(program, clause)
+      : clause.kind === 'now' && !clause.body.flatMap(expressionsIn).some(mentionsMe),
   );
-  const received = holders.map(({ name }) => name).filter((name) => !relationNamed(role, name));
+  const isOwn = (name: string): boolean => role.clauses.some(({ head }) => head.relation === name);
+  const received = holders.map(({ name }) => name).filter((name) => !isOwn(name));
   const reached = reachable(received, (name) => derivedFrom(onEveryMember, name));
   for (const name of filter.arrivals) {
     covered(!reached.has(name), `a retry of \`${name}\` may reach the filter of another member`);
   }
+}
+
+/** Checks that a table or an equation gives the destination, and not just the list of the members. */
+function selectsReceiver(program: Program, { head: { destination }, body }: Clause): boolean {
+  if (destination?.kind !== 'variable') return destination?.kind !== 'me';
+  const isMentioned = (each: Expression): boolean =>
+    isSame(each, destination) || subexpressions(each).some(isMentioned);
+  return body.some((literal) => {
+    if (literal.kind === 'bind') return literal.variable === destination.name;
+    if (literal.kind === 'condition') {
+      const { expression } = literal;
+      return (
+        expression.kind === 'binary' && expression.operator === '==' && isMentioned(expression)
+      );
+    }
+    const { relation, args } = literal.atom;
+    return literal.kind !== 'negated' && !roleNamed(program, relation) && args.some(isMentioned);
+  });
 }
 
 function mentionsMe(expression: Expression): boolean {

@@ -134,6 +134,10 @@ describe('a duplicate filter', () => {
 
 describe('the order of the requests at a filter', () => {
   const { fires } = ruleNamed('partition/requests').examples;
+  const passing = `
+    request(c, id, k) :- add(c, id, k), ordinal(me) == ordinal(c) % 2
+    request(c, id, k) :- passed(c, id, k)
+    passed@p(c, id, k) :~ add(c, id, k)`;
   const throughFront = (clauses: string): string =>
     at(fires, 0)
       .program.replace('added@c(id) :~ add(c, id, _)', 'ack@f(c, id) :~ add(c, id, _), front(f)')
@@ -153,6 +157,17 @@ describe('the order of the requests at a filter', () => {
     expect(await problemsWithout('one-receiver', program)).toEqual([
       'a retry of `add` may reach the filter of another member',
     ]);
+  });
+
+  test.for([
+    ['all of them', 'server(p)', ['a retry of `request` may reach the filter of another member']],
+    ['one of them', 'server(p), ordinal(p) == ordinal(c) % 2', []],
+  ] as const)('depends on whether members pass a request to %s', async ([, chosen, problems]) => {
+    const program = at(fires, 0)
+      .program.replaceAll(/(:[-~]) add\(/g, '$1 request(')
+      .replace('server sequential {', `server[2] sequential {${passing}, ${chosen}`)
+      .concat('channel passed(c: client, id: int, k: int): server -> server');
+    expect(await problemsWithout('one-receiver', program)).toEqual(problems);
   });
 
   test.for([
