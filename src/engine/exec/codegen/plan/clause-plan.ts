@@ -11,7 +11,7 @@ import { comment, type Lines } from '../js-source.ts';
  * - `event`: from scratch in each tick, starting from an event or transient relation in its body.
  * - `delta`: incrementally, by counting the derivations that each inserted or deleted fact changes.
  * - `recompute`: from scratch whenever a relation that it reads has changed.
- * - `view`: inlined into the clauses that negate its head (views.ts), and run only for observers.
+ * - `view`: inlined into the clauses that read its head (views.ts), and run only for observers.
  */
 export type Strategy = 'event' | 'delta' | 'recompute' | 'view';
 

@@ -7,6 +7,12 @@
  *
  * The second clause becomes `r(x, s) :+ r(x, s), !(top(t), s < t)`. Goals of the view that the
  * reader's body already implies are dropped.
+ *
+ * A relation through which another one is carried is inlined too. The fast path could not tell
+ * otherwise that the second clause keeps facts:
+ *
+ *     alive(k) :- cell(k), !drop(k)
+ *     cell(k)  :+ alive(k)
  */
 
 import { invariant } from '../../../../base/assert.ts';
@@ -16,11 +22,12 @@ import {
   variable,
   variablesOf,
 } from '../../../../language/ir/expression.ts';
+import { hasWildcard } from '../../../../language/ir/pattern.ts';
 import { boundBy, type Goal, isKnown, isRelational, namesIn } from '../../goal.ts';
 import type { IsTotal } from '../../total.ts';
 import { type ClausePlan, readsOf } from './clause-plan.ts';
 import { isPartial } from './partial.ts';
-import { hasDistinctVariables, isConstant, occursOnce } from './solutions.ts';
+import { hasDistinctVariables, isConstant, occursOnce, solutionsDiffer } from './solutions.ts';
 
 /** Inlines every `hidden` slot that qualifies, and gives its clauses the strategy `view`. */
 export function inlineViews(
@@ -35,8 +42,9 @@ export function inlineViews(
     if (!hidden.has(slot) || !isRead || !views.every(isView)) continue;
     // An inlined clause is never evaluated on its own, so its faults would go unnoticed.
     if (views.some((view) => isPartial(view, isTotal))) continue;
+    const carrier = carrierAmong(views, plans, isTotal);
     const changed = plans.map((plan) =>
-      plan.reads.includes(slot) ? withoutViews(plan, views) : plan,
+      plan.reads.includes(slot) ? withoutViews(unfolded(plan, carrier), views) : plan,
     );
     if (!changed.every((plan) => plan !== null)) continue;
     plans = changed.map((plan) => (views.includes(plan) ? { ...plan, strategy: 'view' } : plan));
@@ -55,7 +63,31 @@ function isView({ clause, head, strategy, slot, reads }: ClausePlan): boolean {
   );
 }
 
-/** Inlines the views into a reader. Returns null if one cannot be expressed as a single goal. */
+/** Returns the only clause of a view, if a relation is carried through it, and unfolding changes no count or fault. */
+function carrierAmong(
+  views: readonly ClausePlan[],
+  plans: readonly ClausePlan[],
+  isTotal: IsTotal,
+): ClausePlan | null {
+  const [view, ...others] = views;
+  if (view?.strategy !== 'delta' || others.length > 0 || !solutionsDiffer(view)) return null;
+  const readers = plans.filter(({ reads }) => reads.includes(view.slot));
+  const carries = ({ clause, slot }: ClausePlan): boolean =>
+    clause.kind === 'next' && view.reads.includes(slot);
+  return readers.some(carries) && !readers.some((each) => isPartial(each, isTotal)) ? view : null;
+}
+
+/** Replaces the positive goals on a view by its body. A goal with `_` or an operation stays. */
+function unfolded(plan: ClausePlan, view: ClausePlan | null): ClausePlan {
+  const goals = plan.goals.flatMap((goal, at) => {
+    if (goal.kind !== 'match' || goal.slot !== view?.slot || goal.args.some(hasWildcard))
+      return goal;
+    return bodyFor(view, goal.args, [goal], `${plan.index}.${at}.${view.index}`) ?? goal;
+  });
+  return { ...plan, goals };
+}
+
+/** Inlines the views into a reader that negates them. Returns null if one cannot be expressed as a single goal. */
 function withoutViews(plan: ClausePlan, views: readonly ClausePlan[]): ClausePlan | null {
   const slot = views[0]?.slot;
   if (plan.defaultDomains.some((over) => over.slot === slot)) return null;
