@@ -91,6 +91,32 @@ describe('the handed cases', () => {
   });
 });
 
+describe('a spelling that needs no cut', () => {
+  const counter = `
+role client external
+role store sequential {
+  relation last(n: int)
+  relation audit(c: client, id: int, n: int)
+  init last(0)
+  last(n + 1) :+ take(_, _), last(n)
+  last(n) :+ last(n), !take(_, _)
+  taken@c(id, n) :~ take(c, id), last(n)
+  ${[1, 2, 3, 4].map((each) => `audit(c, id, ${each}) :+ take(c, id)`).join('  ')}
+  persist audit
+}
+channel take(c: client, id: int): client -> store
+channel taken(id: int, n: int): store -> client
+workload { issue take(me, id) to store until taken(id, _) }`;
+
+  test('is a plan on the machines of the original', async () => {
+    const plan = await planOf(counter, 4);
+    expect(rulesOf(plan)).toEqual(['normalize/dead-code']);
+    expect(plan.plan.machines).toBe(1);
+    expect(gainOf(plan)).toBeGreaterThan(1.1);
+    expect(plan.trace.at(-1)?.after.throughput).toBe(plan.plan.predicted.throughput);
+  });
+});
+
 describe('the checker refuses a wrong equation', () => {
   const statusOf = async (before: string, after: string, argument: Argument) =>
     (await certifyStep(load(before), load(after), { subject: null, roles: {}, argument }, solver))

@@ -7,6 +7,7 @@ import { at, defined } from '../../base/assert.ts';
 import { canonicalJson, sha256 } from '../../base/digest.ts';
 import type { Source } from '../../base/source.ts';
 import { runToCompletion } from '../../base/time-slice.ts';
+import type { NodeId } from '../../egraph/ids.ts';
 import { parameterValues, withParameters } from '../../language/ir/constant.ts';
 import type { Design } from '../../language/ir/design.ts';
 import { printProgram } from '../../language/ir/print/program.ts';
@@ -35,6 +36,7 @@ import { lowerPlacement } from '../../language/plan/lower.ts';
 import { splitsOf } from '../rewrite/clause-splits.ts';
 import type { PassStep } from '../rewrite/normalize.ts';
 import type { Application, Saturated } from '../rewrite/saturate.ts';
+import type { RespellingStep } from '../rewrite/spellings.ts';
 import { baselineOf } from './baseline.ts';
 import { leavesOfTree, type PlacedLeaf, type PlanForest } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
@@ -335,26 +337,25 @@ function traceOf(
   const trace: UncheckedStep[] = [];
   for (const [index, step] of steps.entries()) {
     const after = lowerForest(forestAfterSteps(table, forest, index + 1));
-    const application = defined(
-      saturated.applications.get(step.node),
-      'every step has an application',
-    );
+    const { equations, application } = rewritesAt(saturated, step.node);
     const at = defined(before.roles[step.position], 'a step rewrites a component');
     const placed = placeForest(table, forestAfterSteps(table, forest, index));
     const { forwards } = placed.placement;
-    // An equation changes the clauses, but not the prediction.
-    for (const { view, ...equation } of application.respellings) {
+    for (const [count, { view, ...equation }] of equations.entries()) {
       const { base } = table.searched;
       const { placement } = respelled(base, placed, step.position, view);
       // Lowering drops the invariants that a cut may invalidate, but an equation keeps all.
       const { invariants } = index === 0 ? base : before.program;
       const program = { ...lowerPlacement(base, placement).program, invariants };
-      before = { ...before, program };
-      const same = figures(before);
-      const deployment = summaryOfPlan(before);
-      const ir = printProgram(program);
-      trace.push({ ...equation, at, before: same, after: same, deployment, ir });
+      // Only the result of all rewrites at an e-node has a prediction.
+      const isLast = application === null && count === equations.length - 1;
+      const next = isLast ? after : { ...before, program };
+      const change = { before: figures(before), after: figures(next) };
+      const ir = printProgram(next.program);
+      trace.push({ ...equation, at, ...change, deployment: summaryOfPlan(next), ir });
+      before = next;
     }
+    if (application === null) continue;
     trace.push({
       rule: application.rule.name,
       at,
@@ -368,6 +369,16 @@ function traceOf(
     before = after;
   }
   return trace;
+}
+
+/** Returns the equations that lead to an e-node of a plan, and the refinement that follows them, if any. */
+export function rewritesAt(
+  { applications, spellings }: Saturated,
+  node: NodeId,
+): { readonly equations: readonly RespellingStep[]; readonly application: Application | null } {
+  const application = applications.get(node) ?? null;
+  const equations = application?.respellings ?? spellings.get(node);
+  return { equations: defined(equations, 'a rule has added the e-node'), application };
 }
 
 /** Summarizes a rewrite, including each clause that it split and the operator where it did so. */

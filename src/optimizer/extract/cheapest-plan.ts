@@ -27,7 +27,14 @@ import { bestTrees, bestTreesByClass, type TreeCosts } from '../../egraph/extrac
 import type { ClassId } from '../../egraph/ids.ts';
 import type { SharedHosts } from '../../language/plan/machines.ts';
 import { gatewayTimeOf } from './cost-model.ts';
-import { type Cut, type Leaf, type PlanTable, periodOf, type RoleTable } from './plan-table.ts';
+import {
+  type Cut,
+  isRewrite,
+  type Leaf,
+  type PlanTable,
+  periodOf,
+  type RoleTable,
+} from './plan-table.ts';
 
 /** The plan of one role: a binary tree of cuts, whose leaves are components with process counts. */
 export type PlanTree = PlacedLeaf | PlacedCut;
@@ -50,11 +57,13 @@ export interface PlacedCut {
 }
 
 /**
- * The cost of a tree, compared lexicographically: fewer machines, less work, fewer extra hops,
- * fewer components, less skewed keys, fewer key columns, and finally the leaves' keys as text.
+ * The cost of a tree, compared lexicographically: fewer machines, the text as written, less work, fewer
+ * extra hops, fewer components, less skewed keys, fewer key columns, and finally the leaves' keys as text.
  */
 export interface TreeCost {
   readonly machines: number;
+  /** Present if the tree is only another spelling, which a role gets only if the period needs it. */
+  readonly isRespelled?: true;
   readonly picoseconds: number;
   readonly hops: number;
   readonly components: number;
@@ -133,9 +142,9 @@ function nodesOf({ table, trees }: PlanForest): number {
   return forestOf(table, trees).machines;
 }
 
-/** Checks whether a plan has a cut or a partitioning. */
+/** Checks whether a plan has a cut, a partitioning or another spelling. */
 export function isRefined({ trees }: PlanForest): boolean {
-  return trees.some((tree) => tree.kind === 'cut' || tree.leaf.partitioning !== null);
+  return trees.some((tree) => tree.kind === 'cut' || isRewrite(tree.leaf));
 }
 
 /**
@@ -171,11 +180,12 @@ export function forestOf(table: PlanTable, trees: readonly PlanTree[]): PlanFore
 export function placeLeaf(leaf: Leaf, period: number): Choice | null {
   const processes = fewestProcesses(leaf, period);
   if (processes === null) return null;
-  const { picoseconds, heaviest, keyColumns, key } = leaf;
+  const { picoseconds, heaviest, keyColumns, key, isRespelled } = leaf;
   const machines = leaf.machines * processes;
+  const cost = { machines, picoseconds, hops: 0, components: 1, heaviest, keyColumns, keys: [key] };
   return {
     tree: { kind: 'leaf', leaf, processes, period: periodOf(leaf, processes) },
-    cost: { machines, picoseconds, hops: 0, components: 1, heaviest, keyColumns, keys: [key] },
+    cost: isRespelled ? { ...cost, isRespelled } : cost,
   };
 }
 
@@ -211,6 +221,7 @@ function joinChoices(cut: Cut, plan: ClassId, stay: Choice, move: Choice): Choic
 function compareCosts(a: TreeCost, b: TreeCost): number {
   return (
     compareNumbers(a.machines, b.machines) ||
+    compareNumbers(Number(a.isRespelled === true), Number(b.isRespelled === true)) ||
     compareNumbers(a.picoseconds, b.picoseconds) ||
     compareNumbers(a.hops, b.hops) ||
     compareNumbers(a.components, b.components) ||

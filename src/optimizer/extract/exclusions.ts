@@ -60,8 +60,8 @@ export class Exclusions {
   }
 
   /**
-   * Excludes a step. `application` is null for a pass or a design. Later passes build on its result, so a pass
-   * is excluded as a whole.
+   * Excludes a step. `application` is null for a pass, a design, or an equation without a cut. Later steps
+   * build on its result, so its rule is excluded as a whole.
    */
   add(record: RejectedRewrite, application: Application | null): void {
     this.rejected.push(record);

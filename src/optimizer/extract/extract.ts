@@ -223,8 +223,8 @@ function* choose(problem: Problem): TimeSliced<Choice> {
 }
 
 /**
- * Cuts and partitions run other code, so the model's errors do not cancel. They must beat the best plan
- * without them by the tolerance.
+ * A rewritten role runs other code, so the model's errors do not cancel. Its plan must beat the best one
+ * without such roles by the tolerance.
  */
 function refinedOnlyForGain(
   problem: Problem,

@@ -27,11 +27,11 @@ import {
   type PlanForest,
   type PlanTree,
 } from './cheapest-plan.ts';
-import type { Leaf, PlanTable, RoleTable } from './plan-table.ts';
+import { asWritten, isRewrite, type Leaf, type PlanTable, type RoleTable } from './plan-table.ts';
 
 /** One rewrite of the chosen plan. */
 export interface ChosenStep {
-  /** The rewrite's e-node. For a cut that also partitions, that of the partitioning. */
+  /** The e-node of the rewrite or spelling. For a cut that also partitions, that of the partitioning. */
   readonly node: NodeId;
   /** The position of the rewritten component in the placement before the step. */
   readonly position: number;
@@ -88,8 +88,8 @@ export function stepsOf(forest: PlanForest): readonly ChosenStep[] {
   let position = 0;
   const visit = (tree: PlanTree): void => {
     if (tree.kind === 'leaf') {
-      const { partitioning } = tree.leaf;
-      if (partitioning !== null) steps.push({ node: partitioning.node, position });
+      const { partitioning, component } = tree.leaf;
+      if (isRewrite(tree.leaf)) steps.push({ node: partitioning?.node ?? component, position });
       position += 1;
       return;
     }
@@ -116,8 +116,7 @@ function ownPartitioning({ cut, move }: PlacedCut): NodeId | null {
 export function forestAfterSteps(table: PlanTable, forest: PlanForest, count: number): PlanForest {
   let remaining = count;
   const keepSteps = (tree: PlanTree, role: RoleTable): PlanTree => {
-    const isStep = tree.kind === 'cut' || tree.leaf.partitioning !== null;
-    if (!isStep) return tree;
+    if (tree.kind === 'leaf' && !isRewrite(tree.leaf)) return tree;
     if (remaining === 0) return undoSteps(role, tree);
     remaining -= 1;
     if (tree.kind === 'leaf') return tree;
@@ -139,7 +138,7 @@ export function originalForest(table: PlanTable): PlanForest {
   );
 }
 
-/** Returns the table without its cuts and partitionings, which is the same object if it has none. */
+/** Returns the table without its rewrites, which is the same object if it has none. */
 export const withoutRefinements: (table: PlanTable) => PlanTable = memoized((table: PlanTable) => {
   const isPlain = ({ classes }: RoleTable) => classes.flatMap(({ nodes }) => nodes).length === 1;
   if (table.roles.every(isPlain)) return table;
@@ -157,11 +156,7 @@ function undoSteps(role: RoleTable, tree: PlanTree): PlanTree {
 
 /** Returns the plan that runs a class's whole component on one process. Every class has one. */
 function unsplit({ classes }: RoleTable, plan: ClassId): PlacedLeaf {
-  const nodes = classes.find((each) => each.id === plan)?.nodes ?? [];
-  const found = nodes.find(
-    (node): node is Leaf => node.kind === 'leaf' && node.partitioning === null,
-  );
-  const leaf = defined(found, 'every plan class has its component on one process');
+  const leaf = asWritten(classes.find((each) => each.id === plan)?.nodes ?? []);
   return { kind: 'leaf', leaf, processes: 1, period: leaf.picoseconds };
 }
 

@@ -5,6 +5,7 @@
  * Times are whole picoseconds, so that sums do not depend on their order and ties are exact.
  */
 
+import { defined } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/digest.ts';
 import { stronglyConnected } from '../../base/graph.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
@@ -50,6 +51,8 @@ export interface SearchedSpace {
   readonly base: Program;
   readonly space: PlanSpace;
   readonly roots: readonly PlanRoot[];
+  /** The e-nodes of other spellings of whole roles, which may run without a refinement. */
+  readonly spellings?: readonly NodeId[];
 }
 
 /**
@@ -72,6 +75,8 @@ export interface Leaf {
     readonly rule: string;
     readonly policy: Policy;
   } | null;
+  /** Marks a whole role that only equations have rewritten. */
+  readonly isRespelled?: true;
   readonly load: ComponentLoad;
   /** Processor time per command, summed over the component's processes of the busiest member. */
   readonly picoseconds: number;
@@ -160,7 +165,7 @@ function* roleTable(role: string, plan: ClassId, context: Context): TimeSliced<R
     if (nodes.has(id)) continue;
     yield;
     const found = nodesOf(id, context);
-    nodes.set(id, found);
+    nodes.set(id, id === plan ? [...found, ...cheaperSpellings(found, context)] : found);
     pending.push(...found.flatMap(childrenOf));
   }
   const sccs = stronglyConnected([...nodes.keys()], (id) =>
@@ -175,6 +180,27 @@ function* roleTable(role: string, plan: ClassId, context: Context): TimeSliced<R
     followerShare: context.measured.profile.followerShares?.[role] ?? 1,
     checkpointTime: checkpointTime(context.measured, role, context.model),
   };
+}
+
+/** Returns the spellings that beat a role as written by more than the model's error. */
+function cheaperSpellings(plans: readonly (Leaf | Cut)[], context: Context): readonly Leaf[] {
+  const written = asWritten(plans);
+  const { searched, model } = context;
+  return (searched.spellings ?? [])
+    .map((node): Leaf => ({ ...unpartitionedLeaf(node, context), isRespelled: true }))
+    .filter(({ view }) => view.component.role === written.view.component.role)
+    .filter(({ picoseconds }) => picoseconds * (1 + model.tolerance) < written.picoseconds);
+}
+
+/** Checks whether a plan node is the result of a rule. */
+export function isRewrite(node: Leaf | Cut): boolean {
+  return node.kind === 'cut' || node.partitioning !== null || node.isRespelled === true;
+}
+
+/** Returns the node of a plan class that runs its component unchanged. */
+export function asWritten(nodes: readonly (Leaf | Cut)[]): Leaf {
+  const found = nodes.find((node): node is Leaf => !isRewrite(node));
+  return defined(found, 'every plan class has its component on one process');
 }
 
 /** Returns the busiest process's picoseconds per command, with `processes` processes per member. */

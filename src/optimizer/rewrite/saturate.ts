@@ -132,6 +132,8 @@ export interface Saturated {
   /** The e-class of plans for each role that has clauses. */
   readonly roots: ReadonlyMap<string, ClassId>;
   readonly applications: ReadonlyMap<NodeId, Application>;
+  /** The equations that lead to each other spelling of a role, by the e-node of its component. */
+  readonly spellings: ReadonlyMap<NodeId, readonly RespellingStep[]>;
   readonly declined: readonly RejectedRewrite[];
   readonly report: Omit<SearchReport, 'optimal' | 'elapsedMs'>;
 }
@@ -218,6 +220,7 @@ class Search {
       ...this.#start,
       roots: new Map([...roots].map(([role, plan]) => [role, egraph.find(plan)])),
       applications: this.#applications,
+      spellings: this.#spellings,
       declined: [...this.#start.normalized.declined, ...this.#declined.values()],
       report: {
         enodes: egraph.nodeCount,

@@ -2,7 +2,7 @@
  * Saturates the e-class of a role with the equations that rewrite it as a whole.
  *
  * Every refinement is tried on every spelling, and extraction chooses among the results. A spelling
- * therefore appears in a plan only if a cut needs it, and an equation can never make a plan worse.
+ * therefore appears in a plan only if it gains, or if a cut needs it.
  */
 
 import type { NodeId } from '../../egraph/ids.ts';

@@ -1,10 +1,9 @@
 /** Describes the plan that a search has found, before its steps are checked. */
 
-import { defined } from '../../base/assert.ts';
 import type { SearchReport } from '../../base/search-record.ts';
 import type { UncheckedPlan } from '../../language/plan/document.ts';
 import { printChecked } from '../../language/syntax/round-trip.ts';
-import { documentOf } from '../extract/build-document.ts';
+import { documentOf, rewritesAt } from '../extract/build-document.ts';
 import { stepsOf } from '../extract/place.ts';
 import type { Application } from '../rewrite/saturate.ts';
 import { batchSizeOf, lineageOf } from './expansions.ts';
@@ -12,14 +11,11 @@ import type { Found, PlanSearch } from './plan-search.ts';
 import type { OptimizeRequest } from './request.ts';
 import { shapeOf } from './shapes.ts';
 
-/** Returns the refinement that each step after the passes makes, or prepares by an equation. */
-export function refinementsOf({ extracted, chosen }: Found): readonly Application[] {
+/** Returns the refinement that each step after the passes makes or prepares. An equation may have none. */
+export function refinementsOf({ extracted, chosen }: Found): readonly (Application | null)[] {
   return stepsOf(extracted.forest).flatMap(({ node }) => {
-    const application = defined(
-      chosen.saturated.applications.get(node),
-      'a step has an application',
-    );
-    return [...application.respellings.map(() => application), application];
+    const { equations, application } = rewritesAt(chosen.saturated, node);
+    return [...equations.map(() => application), ...(application === null ? [] : [application])];
   });
 }
 

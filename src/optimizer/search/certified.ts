@@ -39,7 +39,7 @@ export async function bestCheckedPlan(
     if (found.kind === 'err') return found;
     const searched = found.value.branches.map(({ saturated }) => saturated);
     const hasDoubts = (plan: Found): boolean =>
-      refinementsOf(plan).some((each) => exclusions.isOpen(each));
+      refinementsOf(plan).some((each) => each !== null && exclusions.isOpen(each));
     // The fastest plan decides what is within the tolerance, and is the first of the alternatives.
     const doubted = [found.value, fastestOf(found.value)].find(hasDoubts);
     // The front and the alternatives must not rest on doubted rewrites that nobody has checked.
@@ -138,5 +138,5 @@ export function assumedBy(plan: CheckedPlan): readonly string[] {
   const declared = saturated.dependencies
     .filter(({ standing }) => standing === 'given' || standing === 'monitored')
     .map(({ text, relation, role }) => `\`${text}\` of \`${relation}\` at \`${role}\``);
-  return [...open.flatMap(({ assumed }) => assumed), ...declared];
+  return [...open.flatMap((each) => each?.assumed ?? []), ...declared];
 }

@@ -6,6 +6,7 @@
 
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { ok, type Result } from '../../base/result.ts';
+import { BUCKETS_RULE } from '../../language/ir/design.ts';
 import { nodesOf } from '../../language/ir/size.ts';
 import { maximizesThroughput } from '../../language/plan/wording.ts';
 import { onlyRoleOf } from '../../language/replication/movable.ts';
@@ -53,8 +54,8 @@ function isStopped({ search }: Solved): boolean {
 /** Checks whether a plan partitions a role that would have buckets. No plan with them could. */
 function dividesState(plan: CheckedPlan): boolean {
   const { written } = plan.chosen.expansion.checked;
-  const partitioned = refinementsOf(plan).flatMap(({ match: { site, proposal } }) =>
-    proposal.kind === 'partition' ? site.component.role : [],
+  const partitioned = refinementsOf(plan).flatMap((each) =>
+    each?.match.proposal.kind === 'partition' ? each.match.site.component.role : [],
   );
   return holdersWithoutLog(written).some(
     ({ name }) =>
@@ -67,9 +68,16 @@ function beats({ best: fixed, request }: Solved, { best: movable }: Solved): boo
   const [{ plan, cost, trace }, other] = [fixed.document, movable.document.plan];
   if (trace.length === 0) return false;
   if (maximizesThroughput(cost) || !fixed.extracted.reached) {
-    return plan.predicted.throughput > other.predicted.throughput * (1 + request.model.tolerance);
+    const withFreeBuckets = other.predicted.throughput * slowdownByBuckets(movable);
+    return plan.predicted.throughput > withFreeBuckets * (1 + request.model.tolerance);
   }
   return !movable.extracted.reached || plan.machines < other.machines;
+}
+
+/** Every plan without buckets saves this factor, so it is no gain of that plan's rewrites. */
+function slowdownByBuckets({ document }: CheckedPlan): number {
+  const step = document.trace.find(({ rule }) => rule === BUCKETS_RULE);
+  return step === undefined ? 1 : step.before.throughput / step.after.throughput;
 }
 
 function marked(fixed: Solved): Solved {

@@ -11,6 +11,7 @@ import { sortedBy } from '../../base/order.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { RejectedRewrite } from '../../base/search-record.ts';
 import { runTimeSliced } from '../../base/time-slice.ts';
+import type { NodeId } from '../../egraph/ids.ts';
 import { isReplicated } from '../../language/ir/schema.ts';
 import { describeRoles } from '../../language/plan/describe.ts';
 import { placeOnMachines } from '../../language/plan/machines.ts';
@@ -25,6 +26,7 @@ import { type Cluster, extractFitting } from '../extract/on-machines.ts';
 import { type PlanSpace, type PlanTable, spaceWithout } from '../extract/plan-table.ts';
 import { tablesWithReordering } from '../extract/reordering.ts';
 import { cheapestPlan } from '../extract/throughput.ts';
+import type { RespellingStep } from '../rewrite/spellings.ts';
 import { bestOf, idealTable, mayWin } from './bound.ts';
 import {
   applyEachSetOfPasses,
@@ -253,11 +255,12 @@ export class PlanSearch {
     const { applications, space, normalized } = branch.saturated;
     const allowed = [...applications].filter(([, each]) => !exclusions.excludes(each));
     const nodes = new Set(allowed.map(([node]) => node));
-    const key = [...nodes].join();
+    const spellings = usableSpellings(branch, exclusions);
+    const key = [...nodes, ...spellings].join();
     const known = this.#costs.get(branch);
     if (known?.key === key) return known;
     const usable = spaceWithout(space, (node) => !nodes.has(node));
-    const searched = { base: measured.program, space: usable, roots };
+    const searched = { base: measured.program, space: usable, roots, spellings };
     const costing = tablesWithReordering(measured, request.model, (loads) =>
       tablesWithRouteCosts(searched, loads, expansions.original, request),
     );
@@ -320,6 +323,15 @@ export class PlanSearch {
     const extraction = extractFitting(tables, this.expansions.original, request, this.cluster);
     return runTimeSliced(extraction, request.signal);
   }
+}
+
+/** Returns the spellings that may run uncut. The profile has no count for a clause that an equation adds. */
+function usableSpellings({ saturated }: Branch, exclusions: Exclusions): readonly NodeId[] {
+  const { space, spellings } = saturated;
+  const profiled = new Set(space.base.roles.flatMap(({ clauses }) => clauses.map(({ id }) => id)));
+  const isUsable = ({ rule, view }: RespellingStep): boolean =>
+    exclusions.allows(rule) && view.component.clauses.every(({ id }) => profiled.has(id));
+  return [...spellings].flatMap(([node, steps]) => (steps.every(isUsable) ? [node] : []));
 }
 
 export function branchOf({ table }: PlanForest, branches: readonly CostedBranch[]): CostedBranch {

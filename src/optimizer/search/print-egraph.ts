@@ -84,7 +84,9 @@ function operatorText({ services, branches }: Searched, id: NodeId): string {
 }
 
 function idOf({ egraph }: ServiceSpace, node: Leaf | Cut, plan: ClassId): NodeId {
-  return node.kind === 'cut' ? node.node : (node.partitioning?.node ?? oldestNode(egraph, plan));
+  if (node.kind === 'cut') return node.node;
+  if (node.isRespelled) return node.component;
+  return node.partitioning?.node ?? oldestNode(egraph, plan);
 }
 
 function costsOf({ services, branches, chosen, extracted }: Searched): Notes {
