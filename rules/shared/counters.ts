@@ -2,8 +2,7 @@
 
 import { at } from '../../src/base/assert.ts';
 import { reachable } from '../../src/base/graph.ts';
-import { headColumns } from '../../src/language/analysis/partitioning/copies.ts';
-import { type Clause, presentAtoms } from '../../src/language/ir/clause.ts';
+import { type Clause, headColumns, presentAtoms } from '../../src/language/ir/clause.ts';
 import { variablesOf } from '../../src/language/ir/expression.ts';
 import type { Program, Relation, Role } from '../../src/language/ir/program.ts';
 import { nodesOf } from '../../src/language/ir/size.ts';

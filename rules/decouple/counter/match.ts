@@ -9,12 +9,13 @@ import {
   derivations,
   referencesOf,
 } from '../../../src/language/analysis/component.ts';
-import { headColumns, isSameValue } from '../../../src/language/analysis/partitioning/copies.ts';
+import { isSameValue } from '../../../src/language/analysis/partitioning/copies.ts';
 import { holds, lacks, plain, sendToSelf, variables } from '../../../src/language/ir/build.ts';
 import {
   type Atom,
   atomOf,
   type Clause,
+  headColumns,
   type Literal,
   presentAtoms,
   readsOf,

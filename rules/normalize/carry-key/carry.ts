@@ -9,14 +9,19 @@ import {
 } from '../../../src/language/analysis/component.ts';
 import {
   copiesOf,
-  headColumns,
   isSameValue,
   ownerOf,
   placesOf,
   positiveAtoms,
 } from '../../../src/language/analysis/partitioning/copies.ts';
 import { plain } from '../../../src/language/ir/build.ts';
-import type { Atom, Clause, HeadArgument, Literal } from '../../../src/language/ir/clause.ts';
+import {
+  type Atom,
+  type Clause,
+  type HeadArgument,
+  headColumns,
+  type Literal,
+} from '../../../src/language/ir/clause.ts';
 import { dropUnusedVariables, mapClauses } from '../../../src/language/ir/edit.ts';
 import { type Expression, variable, WILDCARD } from '../../../src/language/ir/expression.ts';
 import { variablesOfClause } from '../../../src/language/ir/names.ts';

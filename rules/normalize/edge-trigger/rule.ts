@@ -8,10 +8,10 @@ import { holds, lacks, next, now, variables, volatile } from '../../../src/langu
 import {
   type Atom,
   type Clause,
+  headColumns,
   headVariables,
   type Literal,
   variablesIn,
-  widthOf,
 } from '../../../src/language/ir/clause.ts';
 import { dropUnusedVariables } from '../../../src/language/ir/edit.ts';
 import { eventRelations, isEventClause } from '../../../src/language/ir/events.ts';
@@ -82,10 +82,8 @@ function deriversOf({ clauses }: Role, relation: string): readonly Clause[] {
 }
 
 /** Maps the plain variables of a head to the variables that an atom has in their columns. */
-function headBinding({ head }: Clause, args: readonly Expression[]) {
-  const columns = head.args.flatMap((arg) =>
-    arg.kind === 'plain' ? [arg.value] : Array<Expression>(widthOf(arg)).fill(WILDCARD),
-  );
+function headBinding(clause: Clause, args: readonly Expression[]) {
+  const columns = headColumns(clause);
   return (name: string): string | undefined => {
     const column = columns.findIndex((each) => each.kind === 'variable' && each.name === name);
     const arg = args[column];

@@ -6,7 +6,7 @@
 import { at } from '../../base/assert.ts';
 import { groupBy } from '../../base/collections.ts';
 import { memoized } from '../../base/memoized.ts';
-import { type Clause, type Head, type Literal, widthOf } from '../../language/ir/clause.ts';
+import { type Clause, type Head, headColumns, type Literal } from '../../language/ir/clause.ts';
 import { type Expression, substitute, variable, WILDCARD } from '../../language/ir/expression.ts';
 import { printExpression } from '../../language/ir/print/expression.ts';
 import { FactSet } from '../exec/fact-set.ts';
@@ -47,16 +47,10 @@ export interface Valuation {
 export type Overlay = (literal: AtomLiteral, slot: number) => Timeline | undefined;
 
 /** Returns one expression per column, after the destination if there is one. Aggregates are `_`. */
-export const headRow: (head: Head) => readonly Expression[] = memoized(
-  ({ destination, args }: Head) => {
-    const row: Expression[] = destination === null ? [] : [destination];
-    for (const arg of args) {
-      if (arg.kind === 'plain') row.push(arg.value);
-      else row.push(...Array<Expression>(widthOf(arg)).fill(WILDCARD));
-    }
-    return row;
-  },
-);
+export const headRow: (head: Head) => readonly Expression[] = memoized((head: Head) => [
+  ...(head.destination === null ? [] : [head.destination]),
+  ...headColumns({ head }),
+]);
 
 /** Returns the valuation that a head pattern implies, or null if the head cannot match it. */
 export function fromHead(

@@ -4,7 +4,7 @@
  * docs/explanations/correctness.md#refinement.
  */
 
-import { type Expression, variablesOf } from './expression.ts';
+import { type Expression, variablesOf, WILDCARD } from './expression.ts';
 
 /**
  * When the head holds: `now` (`:-`) in the same tick, `next` (`:+`) in the next tick of the same
@@ -175,6 +175,13 @@ export function isMinOrMax(argument: HeadArgument): boolean {
 /** Returns the number of columns that a head argument fills. */
 export function widthOf(argument: HeadArgument): number {
   return argument.kind === 'aggregate' && isMinOrMax(argument) ? argument.of.length : 1;
+}
+
+/** Returns one expression per column of the head, with `_` for the result of an aggregate. */
+export function headColumns({ head }: Pick<Clause, 'head'>): readonly Expression[] {
+  return head.args.flatMap((arg) =>
+    arg.kind === 'plain' ? [arg.value] : Array<Expression>(widthOf(arg)).fill(WILDCARD),
+  );
 }
 
 /** Checks whether a clause is `r(x, ..) :+ r(x, ..)`, which keeps every fact. */

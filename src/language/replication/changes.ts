@@ -8,7 +8,7 @@
 
 import { at, defined } from '../../base/assert.ts';
 import { holds, lacks, next } from '../ir/build.ts';
-import { type Atom, type Clause, defaultAtoms, presentAtoms, widthOf } from '../ir/clause.ts';
+import { type Atom, type Clause, defaultAtoms, headColumns, presentAtoms } from '../ir/clause.ts';
 import { isEventClause } from '../ir/events.ts';
 import { type Expression, variablesOf, WILDCARD } from '../ir/expression.ts';
 import { boundBy } from '../ir/pattern.ts';
@@ -72,10 +72,7 @@ export function trackChanges(expansion: Expansion, role: Role, tracked: Tracked)
 /** Returns the key of the facts that a clause derives, or null if its body does not determine it. */
 function writtenKey(clause: Clause, row: Row): readonly Expression[] | null {
   if (defaultAtoms(clause).length > 0) return null;
-  const columns = clause.head.args.flatMap((arg) =>
-    arg.kind === 'plain' ? [arg.value] : Array<Expression>(widthOf(arg)).fill(WILDCARD),
-  );
-  const key = keyIn(row, columns);
+  const key = keyIn(row, headColumns(clause));
   return key.includes(WILDCARD) ? null : key;
 }
 

@@ -2,8 +2,7 @@
 
 import { reachable } from '../../base/graph.ts';
 import { type Component, referencesOf } from '../../language/analysis/component.ts';
-import { headColumns } from '../../language/analysis/partitioning/copies.ts';
-import { atomsOf, type Clause, expressionsIn } from '../../language/ir/clause.ts';
+import { atomsOf, type Clause, expressionsIn, headColumns } from '../../language/ir/clause.ts';
 import { type Expression, subexpressions, variablesOf } from '../../language/ir/expression.ts';
 import { channelNamed, isExternal } from '../../language/ir/schema.ts';
 import { membersOf } from '../../language/ir/size.ts';

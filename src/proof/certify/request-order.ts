@@ -4,6 +4,7 @@
  * client could provide it otherwise. These checks are syntactic, so the assumption remains.
  */
 
+import { match } from 'ts-pattern';
 import { at } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/digest.ts';
 import { reachable } from '../../base/graph.ts';
@@ -12,17 +13,22 @@ import {
   atomOf,
   type Clause,
   derivedFrom,
-  expressionsIn,
-  widthOf,
+  headColumns,
 } from '../../language/ir/clause.ts';
-import { type Expression, subexpressions, WILDCARD } from '../../language/ir/expression.ts';
+import {
+  type Expression,
+  ME,
+  subexpressions,
+  variable,
+  WILDCARD,
+} from '../../language/ir/expression.ts';
 import { keyColumn } from '../../language/ir/partition-key.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
 import type { DuplicateFilter, RequestHolder } from '../../language/ir/requests.ts';
 import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
 import { membersOf } from '../../language/ir/size.ts';
 import { covered } from './proof.ts';
-import { relationNamed } from './tick.ts';
+import { relationNamed, sentBy } from './tick.ts';
 
 /** A role with a duplicate filter, in the program before the step. */
 export interface Filtering {
@@ -41,39 +47,35 @@ export function checkRequestOrder(filtering: Filtering): void {
 /** Another member could answer a retry, while the first copy is still on its way. */
 function checkOneReceiver({ program, role, holders, filter }: Filtering): void {
   if (membersOf(program, role.name) === 1) return;
-  const onEveryMember = role.clauses.filter((clause) =>
-    clause.kind === 'send'
-      ? !selectsReceiver(program, clause)
-      : clause.kind === 'now' && !clause.body.flatMap(expressionsIn).some(mentionsMe),
-  );
+  const onEveryMember = role.clauses.filter((clause) => !selectsMember(program, clause));
   const isOwn = (name: string): boolean => role.clauses.some(({ head }) => head.relation === name);
-  const received = holders.map(({ name }) => name).filter((name) => !isOwn(name));
+  const fromOthers = sentBy(program.roles.filter(({ name }) => name !== role.name));
+  const isReceived = (name: string): boolean => !isOwn(name) || fromOthers.includes(name);
+  const received = holders.map(({ name }) => name).filter(isReceived);
   const reached = reachable(received, (name) => derivedFrom(onEveryMember, name));
   for (const name of filter.arrivals) {
     covered(!reached.has(name), `a retry of \`${name}\` may reach the filter of another member`);
   }
 }
 
-/** Checks that a table or an equation gives the destination, and not just the list of the members. */
-function selectsReceiver(program: Program, { head: { destination }, body }: Clause): boolean {
-  if (destination?.kind !== 'variable') return destination?.kind !== 'me';
-  const isMentioned = (each: Expression): boolean =>
-    isSame(each, destination) || subexpressions(each).some(isMentioned);
-  return body.some((literal) => {
-    if (literal.kind === 'bind') return literal.variable === destination.name;
-    if (literal.kind === 'condition') {
-      const { expression } = literal;
-      return (
-        expression.kind === 'binary' && expression.operator === '==' && isMentioned(expression)
-      );
-    }
-    const { relation, args } = literal.atom;
-    return literal.kind !== 'negated' && !roleNamed(program, relation) && args.some(isMentioned);
-  });
-}
-
-function mentionsMe(expression: Expression): boolean {
-  return expression.kind === 'me' || subexpressions(expression).some(mentionsMe);
+/** Checks that a table or an equation gives the member that gets the head, and not just the list of all. */
+function selectsMember(program: Program, { head, body }: Clause): boolean {
+  const member = head.destination ?? ME;
+  if (member.kind !== 'variable' && member.kind !== 'me') return true;
+  const mentions = (each: Expression): boolean =>
+    isSame(each, member) || subexpressions(each).some(mentions);
+  return body.some((literal) =>
+    match(literal)
+      .with({ kind: 'bind' }, ({ variable: name }) => isSame(variable(name), member))
+      .with(
+        { kind: 'condition', expression: { kind: 'binary', operator: '==' } },
+        ({ expression: { left, right } }) => mentions(left) !== mentions(right),
+      )
+      .with({ kind: 'atom' }, { kind: 'stable' }, ({ atom }) =>
+        roleNamed(program, atom.relation) ? false : atom.args.some(mentions),
+      )
+      .otherwise(() => false),
+  );
 }
 
 /** A value in each fact of a name. `term` refers to the columns as `#0`, `#1` and so on. */
@@ -121,11 +123,12 @@ function idsOfCommand({ relation, args }: Pick<Atom, 'relation' | 'args'>): read
 function isCopied(program: Program, start: Place, sources: readonly Place[]): boolean {
   const keyOf = ({ role, name, term }: Place): string =>
     canonicalJson([role?.name ?? null, name, term]);
+  const given = new Set(sources.map(keyOf));
   const refuted = new Set<string>();
   // A cycle adds no value, so the places on the path count as copies.
   const holds = (place: Place, path: readonly string[]): boolean => {
     const key = keyOf(place);
-    if (path.includes(key) || sources.some((each) => keyOf(each) === key)) return true;
+    if (path.includes(key) || given.has(key)) return true;
     if (refuted.has(key)) return false;
     const origins = originsOf(program, place);
     const isCopy = (origin: Place): boolean => holds(origin, [...path, key]);
@@ -161,10 +164,7 @@ function valueInHead(clause: Clause, term: Expression): Expression {
     const of = valueInHead(clause, term.of);
     return of.kind === 'tuple' ? at(of.items, term.index) : { ...term, of };
   }
-  const columns = clause.head.args.flatMap((arg) =>
-    arg.kind === 'plain' ? [arg.value] : Array<Expression>(widthOf(arg)).fill(WILDCARD),
-  );
-  return columns.find((_, index) => isSame(keyColumn(index), term)) ?? WILDCARD;
+  return headColumns(clause).find((_, index) => isSame(keyColumn(index), term)) ?? WILDCARD;
 }
 
 /** Returns the terms that select the value from a fact which matches these arguments. */

@@ -134,10 +134,6 @@ describe('a duplicate filter', () => {
 
 describe('the order of the requests at a filter', () => {
   const { fires } = ruleNamed('partition/requests').examples;
-  const passing = `
-    request(c, id, k) :- add(c, id, k), ordinal(me) == ordinal(c) % 2
-    request(c, id, k) :- passed(c, id, k)
-    passed@p(c, id, k) :~ add(c, id, k)`;
   const throughFront = (clauses: string): string =>
     at(fires, 0)
       .program.replace('added@c(id) :~ add(c, id, _)', 'ack@f(c, id) :~ add(c, id, _), front(f)')
@@ -159,15 +155,26 @@ describe('the order of the requests at a filter', () => {
     ]);
   });
 
+  const home = 'ordinal(me) == ordinal(c) % 2';
+  const toHome = 'server(p), ordinal(p) == ordinal(c) % 2';
   test.for([
-    ['all of them', 'server(p)', ['a retry of `request` may reach the filter of another member']],
-    ['one of them', 'server(p), ordinal(p) == ordinal(c) % 2', []],
-  ] as const)('depends on whether members pass a request to %s', async ([, chosen, problems]) => {
+    ['the home of its client', `:- add(c, id, k), ${home}`, toHome, true],
+    ['each member to which it is passed', `:- add(c, id, k), ${home}`, 'server(p)', false],
+    ['all members but one', ':- add(c, id, k), ordinal(me) != ordinal(c) % 3', toHome, false],
+    ['any listed member', ':- add(c, id, k), server(me)', toHome, false],
+    ['each member that equals itself', ':- add(c, id, k), me == me', toHome, false],
+  ] as const)('with a request at %s', async ([, taken, passed, isKept]) => {
+    const clauses = `
+      request(c, id, k) ${taken}
+      request(c, id, k) :- passed(c, id, k)
+      passed@p(c, id, k) :~ add(c, id, k), ${passed}`;
     const program = at(fires, 0)
       .program.replaceAll(/(:[-~]) add\(/g, '$1 request(')
-      .replace('server sequential {', `server[2] sequential {${passing}, ${chosen}`)
+      .replace('server sequential {', `server[3] sequential {${clauses}`)
       .concat('channel passed(c: client, id: int, k: int): server -> server');
-    expect(await problemsWithout('one-receiver', program)).toEqual(problems);
+    expect(await problemsWithout('one-receiver', program)).toEqual(
+      isKept ? [] : ['a retry of `request` may reach the filter of another member'],
+    );
   });
 
   test.for([

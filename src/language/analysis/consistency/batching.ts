@@ -5,14 +5,13 @@
 
 import { memoized } from '../../../base/memoized.ts';
 import { atom } from '../../ir/build.ts';
-import { type Atom, atomsOf, defaultAtoms, type Literal } from '../../ir/clause.ts';
+import { type Atom, atomsOf, defaultAtoms, headColumns, type Literal } from '../../ir/clause.ts';
 import { isEventClause } from '../../ir/events.ts';
 import type { Expression } from '../../ir/expression.ts';
 import { areDistinctVariables, isAggregating, onlyGuard } from '../clause-shape.ts';
 import {
   type Dataflow,
   groupColumns,
-  headColumns,
   isLatticeColumn,
   isView,
   type Producer,

@@ -7,9 +7,9 @@ import {
   type Atom,
   type Clause,
   defaultAtoms,
+  headColumns,
   isPersist,
   namesReadBy,
-  widthOf,
 } from '../../ir/clause.ts';
 import { eventRelations } from '../../ir/events.ts';
 import { type Expression, WILDCARD } from '../../ir/expression.ts';
@@ -155,13 +155,6 @@ export function positiveAtoms({ body }: Pick<Clause, 'body'>): readonly Atom[] {
 /** Returns the atoms without which a clause derives nothing. */
 export function requiredAtoms(clause: Clause): readonly Atom[] {
   return defaultAtoms(clause).length > 0 ? defaultAtoms(clause) : positiveAtoms(clause);
-}
-
-/** Returns one expression per column of the head, with `_` for the result of an aggregate. */
-export function headColumns({ head }: Clause): readonly Expression[] {
-  return head.args.flatMap((arg) =>
-    arg.kind === 'plain' ? [arg.value] : Array.from({ length: widthOf(arg) }, () => WILDCARD),
-  );
 }
 
 /** Like `headColumns`, but also with `_` for each value that is merged with others. */

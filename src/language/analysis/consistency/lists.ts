@@ -4,19 +4,13 @@ import { at } from '../../../base/assert.ts';
 import { reachable } from '../../../base/graph.ts';
 import { memoized } from '../../../base/memoized.ts';
 import { binary, call, holds, is, now, plain } from '../../ir/build.ts';
-import { atomsOf, type Clause } from '../../ir/clause.ts';
+import { atomsOf, type Clause, headColumns } from '../../ir/clause.ts';
 import { type Expression, int, subexpressions } from '../../ir/expression.ts';
 import { isCallOf, LIST } from '../../ir/notation.ts';
 import { printClause } from '../../ir/print/clause.ts';
 import type { Role } from '../../ir/program.ts';
 import { areDistinctVariables } from '../clause-shape.ts';
-import {
-  type Dataflow,
-  headColumns,
-  type Producer,
-  positiveAtoms,
-  type Stream,
-} from './dataflow.ts';
+import { type Dataflow, type Producer, positiveAtoms, type Stream } from './dataflow.ts';
 import { COLLECTED, ELEMENTS, ITEM, sameTerm } from './terms.ts';
 
 /**

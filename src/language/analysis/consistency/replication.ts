@@ -8,7 +8,7 @@
 import { at } from '../../../base/assert.ts';
 import { memoized } from '../../../base/memoized.ts';
 import { atom, call } from '../../ir/build.ts';
-import type { Atom, Clause } from '../../ir/clause.ts';
+import { type Atom, type Clause, headColumns } from '../../ir/clause.ts';
 import { type Expression, variablesOf } from '../../ir/expression.ts';
 import { isCallOf } from '../../ir/notation.ts';
 import { printAtom } from '../../ir/print/clause.ts';
@@ -18,7 +18,6 @@ import { isAggregating } from '../clause-shape.ts';
 import { flushOf } from './batching.ts';
 import {
   type Dataflow,
-  headColumns,
   isLatticeColumn,
   type Producer,
   positiveAtoms,

@@ -9,6 +9,7 @@ import {
   type Clause,
   defaultAtoms,
   expressionsIn,
+  headColumns,
   type Literal,
 } from '../../ir/clause.ts';
 import { evaluateInteger, parameterValues } from '../../ir/constant.ts';
@@ -19,7 +20,7 @@ import type { Role } from '../../ir/program.ts';
 import { isExternal } from '../../ir/schema.ts';
 import { membersOf } from '../../ir/size.ts';
 import { persistenceOf } from '../clause-shape.ts';
-import { type Dataflow, headColumns, isLatticeColumn, type Stream } from './dataflow.ts';
+import { type Dataflow, isLatticeColumn, type Stream } from './dataflow.ts';
 import { mergeGrowth } from './growth.ts';
 import { collectedBy, elementwiseClauses, leastSize } from './lists.ts';
 import { COLLECTED, covers, type Premises, replaced, sameTerm, signed, termKey } from './terms.ts';

@@ -6,7 +6,7 @@
 import { at } from '../../../base/assert.ts';
 import { repeatUntilStable } from '../../../base/collections.ts';
 import { canonicalJson } from '../../../base/digest.ts';
-import { type Atom, type Clause, widthOf } from '../../ir/clause.ts';
+import { type Atom, type Clause, headColumns } from '../../ir/clause.ts';
 import { type Expression, int, WILDCARD } from '../../ir/expression.ts';
 import { columnsOfKey, type KeyTerm, keyColumn } from '../../ir/partition-key.ts';
 import { type Component, readsOf, relationOf } from '../component.ts';
@@ -91,13 +91,6 @@ export function valuesAt(
     if (typeof term === 'number') return column;
     return term.kind === 'component' ? itemOf(column, term.index) : predecessorOf(column);
   });
-}
-
-/** Returns the expression of each column of a head. The result of an aggregate is a wildcard. */
-export function headColumns({ head }: Clause): readonly Expression[] {
-  return head.args.flatMap((arg) =>
-    arg.kind === 'plain' ? [arg.value] : Array<Expression>(widthOf(arg)).fill(WILDCARD),
-  );
 }
 
 /** Checks whether two arguments are the same value. Wildcards never are. */
