@@ -6,9 +6,8 @@
 
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { ok, type Result } from '../../base/result.ts';
-import { BUCKETS_RULE } from '../../language/ir/design.ts';
 import { nodesOf } from '../../language/ir/size.ts';
-import { maximizesThroughput } from '../../language/plan/wording.ts';
+import { maximizesThroughput, slowdownByBuckets } from '../../language/plan/wording.ts';
 import { onlyRoleOf } from '../../language/replication/movable.ts';
 import { holdersWithoutLog } from '../../language/replication/unreplicated.ts';
 import type { Checked } from '../../language/syntax/load.ts';
@@ -68,16 +67,11 @@ function beats({ best: fixed, request }: Solved, { best: movable }: Solved): boo
   const [{ plan, cost, trace }, other] = [fixed.document, movable.document.plan];
   if (trace.length === 0) return false;
   if (maximizesThroughput(cost) || !fixed.extracted.reached) {
-    const withFreeBuckets = other.predicted.throughput * slowdownByBuckets(movable);
+    // Every plan without buckets saves their cost, which is therefore no gain of its rewrites.
+    const withFreeBuckets = other.predicted.throughput * slowdownByBuckets(movable.document);
     return plan.predicted.throughput > withFreeBuckets * (1 + request.model.tolerance);
   }
   return !movable.extracted.reached || plan.machines < other.machines;
-}
-
-/** Every plan without buckets saves this factor, so it is no gain of that plan's rewrites. */
-function slowdownByBuckets({ document }: CheckedPlan): number {
-  const step = document.trace.find(({ rule }) => rule === BUCKETS_RULE);
-  return step === undefined ? 1 : step.before.throughput / step.after.throughput;
 }
 
 function marked(fixed: Solved): Solved {

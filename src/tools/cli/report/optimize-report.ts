@@ -30,6 +30,7 @@ import {
   originalFits,
   relaxationText,
   sharingText,
+  slowdownByBuckets,
   survivalText,
   whyUnchanged,
 } from '../../../language/plan/wording.ts';
@@ -297,14 +298,15 @@ function rewritesText({ trace, declined }: PlanDocument, verbose: boolean): stri
   return `${trace.length} applied, ${declined.length} rejected${details}${hint}`;
 }
 
-/** Says what buckets cost a plan without a log, if it has left them out or has nothing else. */
+/** Says what buckets cost a plan without a log, if it has left them out or is slower for them. */
 function bucketTexts(document: PlanDocument): readonly string[] {
   const { plan, original, logs = [], directory, leavesOutBuckets } = document;
   if (leavesOutBuckets) {
     return ['left out for this gain, so `apply` cannot change the plan; --movable keeps them'];
   }
-  const loss = Math.round(100 * (1 - plan.predicted.throughput / original.predicted.throughput));
-  if (directory === undefined || logs.length > 0 || isChanged(document) || loss < 1) return [];
+  const loss = Math.round(100 * (1 - 1 / slowdownByBuckets(document)));
+  const isSlower = plan.predicted.throughput < original.predicted.throughput;
+  if (directory === undefined || logs.length > 0 || !isSlower || loss < 1) return [];
   return [`let \`apply\` change the service, and cost ${loss} %; --fixed leaves them out`];
 }
 
