@@ -25,9 +25,13 @@ afterAll(() => solver.dispose());
 const caseText = (name: string): string =>
   readFileSync(join(root, 'test/cases/spelling', `${name}.ir`), 'utf8');
 
-async function planOf(text: string, machinesMax: number | null): Promise<PlanDocument> {
+async function planOf(
+  text: string,
+  machinesMax: number | null,
+  fixed = false,
+): Promise<PlanDocument> {
   const functions = { decrypt: (x: unknown) => `${x}`, encrypt: (x: unknown) => `${x}` };
-  const options = { model: publishedModel, machinesMax, functions };
+  const options = { model: publishedModel, machinesMax, functions, fixed };
   const result = await optimize({ name: 'case.ir', text }, options);
   if (result.kind === 'err') throw new Error(result.error[0]?.message);
   expect(result.value.document.certificate.verdict).toBe('certified');
@@ -109,11 +113,15 @@ channel taken(id: int, n: int): store -> client
 workload { issue take(me, id) to store until taken(id, _) }`;
 
   test('is a plan on the machines of the original', async () => {
-    const plan = await planOf(counter, 4);
+    const plan = await planOf(counter, 4, true);
     expect(rulesOf(plan)).toEqual(['normalize/dead-code']);
     expect(plan.plan.machines).toBe(1);
     expect(gainOf(plan)).toBeGreaterThan(1.1);
     expect(plan.trace.at(-1)?.after.throughput).toBe(plan.plan.predicted.throughput);
+  });
+
+  test('is no reason to give up the buckets', soak, async () => {
+    expect(rulesOf(await planOf(counter, 4))).toEqual(['partition/buckets']);
   });
 });
 

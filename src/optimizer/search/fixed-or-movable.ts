@@ -65,7 +65,9 @@ function dividesState(plan: CheckedPlan): boolean {
 
 function beats({ best: fixed, request }: Solved, { best: movable }: Solved): boolean {
   const [{ plan, cost, trace }, other] = [fixed.document, movable.document.plan];
-  if (trace.length === 0) return false;
+  // The author can write another spelling, and keep the buckets too.
+  const equations = refinementsOf(fixed).filter((refinement) => refinement === null);
+  if (trace.length === equations.length) return false;
   if (maximizesThroughput(cost) || !fixed.extracted.reached) {
     // Every plan without buckets saves their cost, which is therefore no gain of its rewrites.
     const withFreeBuckets = other.predicted.throughput * slowdownByBuckets(movable.document);
