@@ -128,11 +128,13 @@ test('the gateways follow the hosts that `apply` adds and empties', soak, async 
     await load.stop();
     return hostPids();
   };
-  const five = await tolerate(2);
-  for (const pid of five) {
+  for (const pid of await tolerate(2)) {
     process.kill(pid, 'SIGSTOP');
-    await take().finally(() => process.kill(pid, 'SIGCONT'));
+    // On a busy machine the request outlasts the lease, and the supervisor replaces the host.
+    await take().finally(() => isAlive(pid) && process.kill(pid, 'SIGCONT'));
+    await waitForGateways(url, 5);
   }
+  const five = hostPids();
   const three = await tolerate(1);
   while (five.filter(isAlive).length > 3) await sleep(200);
   expect(new Set(five.filter(isAlive))).toEqual(new Set(three));
