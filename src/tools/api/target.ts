@@ -31,7 +31,7 @@ export function targetOfPlan(texts: Texts, document: PlanDocument): Target | str
   const buckets = bucketsOf(original.written, design ?? {});
   if (buckets.kind === 'err') return buckets.error;
   if (cost.routeClients) return 'its clients address partitions; optimize without --route-clients';
-  if (design === undefined || base === undefined) {
+  if (design === undefined || base === undefined || base.movable.length === 0) {
     return 'its plan has no buckets; optimize the program again, with --movable';
   }
   const directory = directoryFor(document);

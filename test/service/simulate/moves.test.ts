@@ -2,6 +2,7 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { publishedModel } from '../../../cost-models/index.ts';
 import { memoized } from '../../../src/base/memoized.ts';
 import { faultNames } from '../../../src/engine/sim/faults.ts';
 import { type OptimizeOptions, optimize } from '../../../src/index.ts';
@@ -22,7 +23,7 @@ interface Subject {
 const withoutLog: Subject = { text: counters };
 
 const deployed = memoized(async ({ text, options }: Subject) => {
-  const optimized = await optimize({ name: 'test.ir', text }, options);
+  const optimized = await optimize({ name: 'test.ir', text }, { movable: true, ...options });
   const plan = optimized.kind === 'ok' ? loadPlan(optimized.value.document, 'plan') : optimized;
   if (plan.kind === 'err') throw new Error(JSON.stringify(plan.error));
   return { ...plan.value, target: await managed(plan.value) };
@@ -61,7 +62,10 @@ test.for<[string, 'release' | 'directory', Change, string]>([
 
 test('clients reach a role that replies from another process', soak, async () => {
   const text = readFileSync(`${root}/protocols/tickets.ir`, 'utf8');
-  const { program, target } = await deployed({ text, options: { target: 330_000 } });
+  // If the messages of clients are costly, one process takes the requests and another replies.
+  const work = { ...publishedModel.work, fromClient: 50, toClient: 50 };
+  const options = { model: { ...publishedModel, work }, machinesMax: 2 };
+  const { program, target } = await deployed({ text, options });
   expect(target.release.processes).toBe(2);
   expect(await simulateMoves(program, target, settings)).toMatchObject({ verdict: 'ok', moves: 2 });
 });
@@ -110,6 +114,14 @@ test.for([1, 2, 3])('groups on shared hosts survive all faults (seed %i)', soak,
   const options = { ...settings, seed, faults: faultNames, survivesCrash: true };
   const result = await simulateMoves(program, target, options);
   expect(result).toMatchObject({ verdict: 'ok', faults: 12, answered: result.issued });
+});
+
+test('a plan with groups but no buckets says why it cannot be managed', soak, async () => {
+  const optimized = await optimize({ name: 'test.ir', text: counters.replace('durable ', '') });
+  const plan = optimized.kind === 'ok' ? loadPlan(optimized.value.document, 'plan') : optimized;
+  if (plan.kind === 'err') throw new Error(JSON.stringify(plan.error));
+  expect(plan.value.document.design).toMatchObject({ counters: { hasGroups: true } });
+  await expect(managed(plan.value)).rejects.toThrow('its plan has no buckets');
 });
 
 test('`sim` and `verify` report the moves of a plan, unless it is --fixed', soak, async () => {
