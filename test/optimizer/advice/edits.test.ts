@@ -10,10 +10,17 @@ import {
   needsOrder,
   needsOrderPerKey,
   needsResends,
-  store,
   twoServices,
+  store as writeOnlyStore,
 } from './programs.ts';
 import { planOf } from './support.ts';
+
+/** Without a reader of `cell`, the costly work would be dead code, whose removal needs no edit. */
+const store: typeof writeOnlyStore = ({ clauses = '', ...parts }) =>
+  writeOnlyStore({
+    ...parts,
+    clauses: `${clauses}\ndone@c(id) :~ put(c, id, k), cell(k, x), x < 0`,
+  });
 
 /** Follows the suggestion that begins with `start`, and returns the text under its carets. */
 async function follow(text: string, start: string): Promise<string> {
