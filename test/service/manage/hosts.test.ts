@@ -170,3 +170,18 @@ test('groups come and go inside the hosts, which all serve HTTP', soak, async ()
   await takeAt(0, 1, 2);
   expect(await run('status', ...access)).toMatchObject({ status: 0 });
 });
+
+test('`apply` follows its change through an outage of the directory', soak, async () => {
+  freshFolder();
+  const cluster = new Cluster(3);
+  const controller = await cluster.deploy(`${counters}\nreplicate all by raft tolerating 1\n`);
+  // Without a controller, the change cannot end before the outage begins.
+  await controller.stop();
+  const apply = await start(['apply', 'counters.ir', '--groups=2', ...access], /buckets left/);
+  const stopped = [0, 1];
+  for (const host of stopped) await cluster.hosts[host]?.stop('SIGKILL');
+  await until(() => /waiting for the directory|error:/.test(apply.output()));
+  await Promise.all([cluster.startController(), ...stopped.map((host) => cluster.startHost(host))]);
+  await until(() => /Applied|error:/.test(apply.output()));
+  expect(apply.output()).toMatch(/waiting for the directory.*\[ok\] Applied/s);
+});

@@ -4,6 +4,7 @@ import { counted } from '../../../../base/counted.ts';
 import { bucketCount } from '../../../../language/ir/buckets.ts';
 import { noLog } from '../../../../language/ir/design.ts';
 import { type Catalog, type Group, groupName } from '../../../../service/client/catalog.ts';
+import { ClientError } from '../../../../service/client/errors.ts';
 import {
   type Admin,
   activeGroups,
@@ -169,8 +170,16 @@ async function follow(
   const planOf = (catalog: Catalog): string =>
     `${activeGroups(catalog).map(({ id }) => id)} ${catalog.mapping?.sha256}`;
   let [shown, left, advancedAt] = ['', -1, startedAt];
+  const show = (line: string): void => {
+    if (line !== shown) terminal.err.write(`${elapsed().padStart(9)}  ${line}\n`);
+    shown = line;
+  };
   for (; admin.now() - advancedAt < stalledMs; await admin.pause(progressMs)) {
-    const listing = await admin.read();
+    const listing = await admin.read().catch(nullIfUnavailable);
+    if (listing === null) {
+      show('waiting for the directory');
+      continue;
+    }
     const { catalog, move } = listing;
     if (planOf(catalog) !== planOf(after)) return overtaken(terminal);
     if (isSettled(listing)) {
@@ -189,9 +198,7 @@ async function follow(
       catalog.problem?.text ??
       (move && `moving ${moveText(move)}`) ??
       (left === 0 ? 'stopping the old groups' : 'waiting for the groups');
-    const line = `${counted(left, 'bucket')} left; ${doing}`;
-    if (line !== shown) terminal.err.write(`${elapsed().padStart(9)}  ${line}\n`);
-    shown = line;
+    show(`${counted(left, 'bucket')} left; ${doing}`);
   }
   printVerdict(terminal.out, [
     'stalled',
@@ -199,6 +206,12 @@ async function follow(
     'No bucket has moved for minutes. The controller keeps trying; see its log.',
   ]);
   return EXIT.environment;
+}
+
+/** A submitted change outlives an outage of the directory, whose hosts may be busy starting groups. */
+function nullIfUnavailable(thrown: unknown): null {
+  if (thrown instanceof ClientError && thrown.code === 'unavailable') return null;
+  throw thrown;
 }
 
 function overtaken({ out }: Terminal): ExitStatus {
