@@ -1,6 +1,9 @@
 /** Runs the runbook's commands for a managed deployment on a real Kubernetes cluster, and with Compose. */
 
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import type { PlanDocument } from '../../../src/language/plan/document.ts';
 import { integration } from '../../support/tiers.ts';
 import { Clients, intact, lightLoad } from './support/clients.ts';
 import { follow, startWithStore } from './support/guide.ts';
@@ -21,6 +24,15 @@ test('a store on Kubernetes grows, replaces its directory, is restored and shrin
   });
 });
 
+/** Edits a plan so that each node has a machine to itself, whatever the cost model prefers. */
+function placeApart(file: string): void {
+  const document: PlanDocument = JSON.parse(readFileSync(file, 'utf8'));
+  const nodes = (document.plan.placement ?? []).flatMap((machine) => machine.nodes);
+  const placement = nodes.map((node, machine) => ({ machine, zone: 0, nodes: [node] }));
+  const plan = { ...document.plan, placement, machines: nodes.length, processes: nodes.length };
+  writeFileSync(file, JSON.stringify({ ...document, plan }));
+}
+
 async function operate(sandbox: Sandbox): Promise<void> {
   await sandbox.run(`bash ${scriptsFolder}/kubernetes.sh`);
   expect(await follow(sandbox, 'managed')).toContain('[healthy]');
@@ -33,10 +45,9 @@ async function operate(sandbox: Sandbox): Promise<void> {
     (await sandbox.run('kubectl -n store get statefulsets -o name')).match(/store-.*/g);
   expect(await follow(sandbox, 'managed-resize')).toContain('runs in 2 groups');
   expect(await sets()).toEqual(['store-controller', 'store-host']);
-  // Each node of this plan needs a machine to itself.
-  const apart =
-    await sandbox.run(`npx optimize store.ir --machines 5 --alternative batched --out five.json
-    cluster/admin.sh apply - < five.json`);
+  await sandbox.run('npx optimize store.ir --machines 5 --alternative batched --out five.json');
+  placeApart(join(sandbox.folder, 'five.json'));
+  const apart = await sandbox.run('cluster/admin.sh apply - < five.json');
   expect(apart).toContain('runs in 1 group');
   expect(await sets()).toEqual([
     'store-controller',
