@@ -1,8 +1,15 @@
-/** Compares a plan with its original, role by role, for reports and diagrams. */
+/** Compares a plan with its original. */
 
 import { at } from '../../base/assert.ts';
 import { groupBy } from '../../base/collections.ts';
-import type { PlanChannel, PlanDocument, PlanRole, Replacement } from './document.ts';
+import { BUCKETS_RULE } from '../ir/design.ts';
+import type {
+  PlanChannel,
+  PlanDocument,
+  PlanRole,
+  Replacement,
+  UncheckedPlan,
+} from './document.ts';
 
 export type RoleChange =
   | { readonly kind: 'new'; readonly role: PlanRole }
@@ -77,4 +84,10 @@ export function applyReplacements(text: string, replacements: readonly Replaceme
     (edited, each) => edited.slice(0, each.start) + each.text + edited.slice(each.end),
     text,
   );
+}
+
+/** Returns the factor by which buckets lower the predicted throughput. It is 1 without them. */
+export function slowdownByBuckets({ trace }: Pick<UncheckedPlan, 'trace'>): number {
+  const step = trace.find(({ rule }) => rule === BUCKETS_RULE);
+  return step === undefined ? 1 : step.before.throughput / step.after.throughput;
 }

@@ -11,19 +11,12 @@ import {
   type LogStatus,
   type Objective,
   type PlanDocument,
-  type UncheckedPlan,
 } from './document.ts';
 import { gatewaysOn, nodeCount, sharesHosts } from './machines.ts';
 
 /** Returns false if the plan is the original, apart from its buckets, with a host for each node. */
 export function isChanged({ trace, plan }: Pick<PlanDocument, 'trace' | 'plan'>): boolean {
   return trace.some(({ rule }) => rule !== BUCKETS_RULE) || sharesHosts(plan);
-}
-
-/** Returns the factor by which buckets lower the predicted throughput. It is 1 without them. */
-export function slowdownByBuckets({ trace }: Pick<UncheckedPlan, 'trace'>): number {
-  const step = trace.find(({ rule }) => rule === BUCKETS_RULE);
-  return step === undefined ? 1 : step.before.throughput / step.after.throughput;
 }
 
 /** Says how many nodes share how many hosts, or returns null if each has its own. */

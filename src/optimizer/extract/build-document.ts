@@ -3,7 +3,7 @@
  * front, and the trace of rewrites with their witnesses.
  */
 
-import { at, defined } from '../../base/assert.ts';
+import { at, defined, invariant } from '../../base/assert.ts';
 import { canonicalJson, sha256 } from '../../base/digest.ts';
 import type { Source } from '../../base/source.ts';
 import { runToCompletion } from '../../base/time-slice.ts';
@@ -377,8 +377,9 @@ export function rewritesAt(
   node: NodeId,
 ): { readonly equations: readonly RespellingStep[]; readonly application: Application | null } {
   const application = applications.get(node) ?? null;
-  const equations = application?.respellings ?? spellings.get(node);
-  return { equations: defined(equations, 'a rule has added the e-node'), application };
+  const equations = spellings.get(application?.component ?? node) ?? [];
+  invariant(application !== null || equations.length > 0, 'a rule has added the e-node');
+  return { equations, application };
 }
 
 /** Summarizes a rewrite, including each clause that it split and the operator where it did so. */

@@ -187,8 +187,8 @@ function cheaperSpellings(plans: readonly (Leaf | Cut)[], context: Context): rea
   const written = asWritten(plans);
   const { searched, model } = context;
   return (searched.spellings ?? [])
+    .filter((node) => searched.space.viewOf(node).component.role === written.view.component.role)
     .map((node): Leaf => ({ ...unpartitionedLeaf(node, context), isRespelled: true }))
-    .filter(({ view }) => view.component.role === written.view.component.role)
     .filter(({ picoseconds }) => picoseconds * (1 + model.tolerance) < written.picoseconds);
 }
 

@@ -114,8 +114,8 @@ export interface Application {
   readonly match: Match;
   /** What the side conditions assume of external functions. */
   readonly assumed: readonly string[];
-  /** The equations that lead from the role as written to the spelling that was matched. */
-  readonly respellings: readonly RespellingStep[];
+  /** The e-node of the component that was matched. */
+  readonly component: NodeId;
   /** The conservative condition that the match fails, if any. It is also listed as declined. */
   readonly doubt: RejectedRewrite | null;
   /** Other e-nodes of the same match. A cut that also partitions its moved component has two. */
@@ -389,7 +389,8 @@ class Search {
       return;
     }
     const { egraph } = this.#space;
-    const plan = this.#space.planOf(this.#componentOf(match));
+    const component = this.#componentOf(match);
+    const plan = this.#space.planOf(component);
     const node = this.#addPlan(rule, match);
     const isNew = !this.#applications.has(node);
     // Two components must never share a plan e-node, because congruence would merge their plans
@@ -402,7 +403,7 @@ class Search {
       rule,
       match,
       assumed: outcome.assumed,
-      respellings: this.#spellings.get(this.#componentOf(match)) ?? [],
+      component,
       doubt: outcome.doubt === null ? null : this.#decline(rule.name, match, outcome.doubt),
     };
     // Several matches may propose one cut, each with another partitioning of the moved component.

@@ -11,8 +11,15 @@ import type { Found, PlanSearch } from './plan-search.ts';
 import type { OptimizeRequest } from './request.ts';
 import { shapeOf } from './shapes.ts';
 
+/** Returns the cuts and the partitionings of a plan. */
+export function refinementsOf({ extracted, chosen }: Found): readonly Application[] {
+  return stepsOf(extracted.forest).flatMap(
+    ({ node }) => chosen.saturated.applications.get(node) ?? [],
+  );
+}
+
 /** Returns the refinement that each step after the passes makes or prepares. An equation may have none. */
-export function refinementsOf({ extracted, chosen }: Found): readonly (Application | null)[] {
+export function refinementByStep({ extracted, chosen }: Found): readonly (Application | null)[] {
   return stepsOf(extracted.forest).flatMap(({ node }) => {
     const { equations, application } = rewritesAt(chosen.saturated, node);
     return [...equations.map(() => application), ...(application === null ? [] : [application])];

@@ -13,7 +13,7 @@ import { certifyLink, type Link, linksOf } from '../../proof/certify/chain.ts';
 import type { StepCertificate } from '../../proof/certify/proof.ts';
 import type { Solver } from '../../proof/smt/solver.ts';
 import { Exclusions } from '../extract/exclusions.ts';
-import { describePlan, refinementsOf } from './candidate.ts';
+import { describePlan, refinementByStep, refinementsOf } from './candidate.ts';
 import { lineageOf } from './expansions.ts';
 import { branchOf, type Found, type PlanSearch } from './plan-search.ts';
 import { findRefutation, type Verifier } from './refute.ts';
@@ -39,7 +39,7 @@ export async function bestCheckedPlan(
     if (found.kind === 'err') return found;
     const searched = found.value.branches.map(({ saturated }) => saturated);
     const hasDoubts = (plan: Found): boolean =>
-      refinementsOf(plan).some((each) => each !== null && exclusions.isOpen(each));
+      refinementsOf(plan).some((each) => exclusions.isOpen(each));
     // The fastest plan decides what is within the tolerance, and is the first of the alternatives.
     const doubted = [found.value, fastestOf(found.value)].find(hasDoubts);
     // The front and the alternatives must not rest on doubted rewrites that nobody has checked.
@@ -94,7 +94,7 @@ async function excludeRefused(
   { allowUncertified, functions }: OptimizeRequest,
 ): Promise<boolean> {
   const { document, links, certificates } = plan;
-  const refinements = refinementsOf(plan);
+  const refinements = refinementByStep(plan);
   const verifier: Verifier = async (before, after, options) =>
     verify(before, after, { ...options, functions }).counterexample;
   let isAnyRefused = false;
@@ -131,7 +131,7 @@ async function excludeRefused(
  */
 export function assumedBy(plan: CheckedPlan): readonly string[] {
   const { expansion, saturated } = plan.chosen;
-  const open = [...saturated.normalized.steps, ...refinementsOf(plan)].filter(
+  const open = [...saturated.normalized.steps, ...refinementByStep(plan)].filter(
     (_, index) => at(plan.certificates, lineageOf(expansion).length + index).status !== 'certified',
   );
   if (open.length === 0) return [];

@@ -7,11 +7,12 @@
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { ok, type Result } from '../../base/result.ts';
 import { nodesOf } from '../../language/ir/size.ts';
-import { maximizesThroughput, slowdownByBuckets } from '../../language/plan/wording.ts';
+import { slowdownByBuckets } from '../../language/plan/changes.ts';
+import { maximizesThroughput } from '../../language/plan/wording.ts';
 import { onlyRoleOf } from '../../language/replication/movable.ts';
 import { holdersWithoutLog } from '../../language/replication/unreplicated.ts';
 import type { Checked } from '../../language/syntax/load.ts';
-import { refinementsOf } from './candidate.ts';
+import { refinementByStep, refinementsOf } from './candidate.ts';
 import type { CheckedPlan } from './certified.ts';
 import type { PlanSearch } from './plan-search.ts';
 import type { OptimizeRequest } from './request.ts';
@@ -53,8 +54,8 @@ function isStopped({ search }: Solved): boolean {
 /** Checks whether a plan partitions a role that would have buckets. No plan with them could. */
 function dividesState(plan: CheckedPlan): boolean {
   const { written } = plan.chosen.expansion.checked;
-  const partitioned = refinementsOf(plan).flatMap((each) =>
-    each?.match.proposal.kind === 'partition' ? each.match.site.component.role : [],
+  const partitioned = refinementsOf(plan).flatMap(({ match }) =>
+    match.proposal.kind === 'partition' ? match.site.component.role : [],
   );
   return holdersWithoutLog(written).some(
     ({ name }) =>
@@ -66,8 +67,8 @@ function dividesState(plan: CheckedPlan): boolean {
 function beats({ best: fixed, request }: Solved, { best: movable }: Solved): boolean {
   const [{ plan, cost, trace }, other] = [fixed.document, movable.document.plan];
   // The author can write another spelling, and keep the buckets too.
-  const equations = refinementsOf(fixed).filter((refinement) => refinement === null);
-  if (trace.length === equations.length) return false;
+  if (refinementsOf(fixed).length === 0 && trace.length === refinementByStep(fixed).length)
+    return false;
   if (maximizesThroughput(cost) || !fixed.extracted.reached) {
     // Every plan without buckets saves their cost, which is therefore no gain of its rewrites.
     const withFreeBuckets = other.predicted.throughput * slowdownByBuckets(movable.document);

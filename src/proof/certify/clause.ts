@@ -10,8 +10,8 @@ import {
   type Atom,
   type Clause,
   expressionsIn,
+  headColumns,
   type Literal,
-  widthOf,
 } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
 import { type Expression, variable, WILDCARD } from '../../language/ir/expression.ts';
@@ -69,7 +69,7 @@ export function isAggregating({ head }: Clause): boolean {
 
 /** Returns the facts that a clause without aggregates derives. */
 export function derivedBy(scope: Scope, clause: Clause, read: Reader): FactSet {
-  const values = headColumns(clause).map((each) => defined(each, 'the head has no aggregate'));
+  const values = addressedColumns(clause).map((each) => defined(each, 'the head has no aggregate'));
   const body = new Body(scope, clause.body, read, values);
   return (fact) => body.yields(values, fact);
 }
@@ -77,7 +77,7 @@ export function derivedBy(scope: Scope, clause: Clause, read: Reader): FactSet {
 /** Returns the inputs of a clause with aggregates or an index. */
 export function aggregationOf(scope: Scope, clause: Clause, read: Reader): Aggregation {
   const body = new Body(scope, clause.body, read, rowOf(clause));
-  const columns = headColumns(clause);
+  const columns = addressedColumns(clause);
   const plain = columns.filter((each) => each !== null);
   // An index ranks all values of the tick, so there is one group.
   const isRanked = clause.head.args.some((arg) => arg.kind === 'index');
@@ -121,7 +121,7 @@ export function withOperators(shape: string, change: (operators: unknown[]) => u
  * of the head is undefined.
  */
 export function faultOf(scope: Scope, clause: Clause, read: Reader): Formula {
-  const plain = headColumns(clause).filter((each) => each !== null);
+  const plain = addressedColumns(clause).filter((each) => each !== null);
   const fallbacks = clause.head.args.flatMap((arg) =>
     arg.kind === 'aggregate' && arg.fallback !== null ? [arg.fallback] : [],
   );
@@ -168,11 +168,9 @@ function rowOf({ head }: Clause): readonly Expression[] {
   return head.destination === null ? args : [head.destination, ...args];
 }
 
-/** Returns the expression of each column of the head, or null where an aggregate fills it. */
-function headColumns({ head }: Clause): readonly (Expression | null)[] {
-  const columns = head.args.flatMap((arg) =>
-    arg.kind === 'plain' ? [arg.value] : Array<null>(widthOf(arg)).fill(null),
-  );
+/** Returns the destination, if any, and the columns of the head, with null where an aggregate fills one. */
+function addressedColumns({ head }: Clause): readonly (Expression | null)[] {
+  const columns = headColumns({ head }).map((each) => (each === WILDCARD ? null : each));
   return head.destination === null ? columns : [head.destination, ...columns];
 }
 

@@ -9,7 +9,7 @@ import { counted, grouped } from '../../../base/counted.ts';
 import { sha256 } from '../../../base/digest.ts';
 import { dollars, milliseconds, percent, rate, ratio } from '../../../base/figures.ts';
 import { noLog } from '../../../language/ir/design.ts';
-import { type RoleChange, roleChanges } from '../../../language/plan/changes.ts';
+import { type RoleChange, roleChanges, slowdownByBuckets } from '../../../language/plan/changes.ts';
 import { commandKey } from '../../../language/plan/describe.ts';
 import type {
   DeploymentSummary,
@@ -30,7 +30,6 @@ import {
   originalFits,
   relaxationText,
   sharingText,
-  slowdownByBuckets,
   survivalText,
   whyUnchanged,
 } from '../../../language/plan/wording.ts';

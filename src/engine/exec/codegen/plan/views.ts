@@ -42,9 +42,9 @@ export function inlineViews(
     if (!hidden.has(slot) || !isRead || !views.every(isView)) continue;
     // An inlined clause is never evaluated on its own, so its faults would go unnoticed.
     if (views.some((view) => isPartial(view, isTotal))) continue;
-    const carrier = carrierAmong(views, plans, isTotal);
+    const unfoldable = viewToUnfold(views, plans, isTotal);
     const changed = plans.map((plan) =>
-      plan.reads.includes(slot) ? withoutViews(unfolded(plan, carrier), views) : plan,
+      plan.reads.includes(slot) ? withoutViews(unfolded(plan, unfoldable), views) : plan,
     );
     if (!changed.every((plan) => plan !== null)) continue;
     plans = changed.map((plan) => (views.includes(plan) ? { ...plan, strategy: 'view' } : plan));
@@ -63,8 +63,11 @@ function isView({ clause, head, strategy, slot, reads }: ClausePlan): boolean {
   );
 }
 
-/** Returns the only clause of a view, if a relation is carried through it, and unfolding changes no count or fault. */
-function carrierAmong(
+/**
+ * Returns the only clause of a view through which a relation persists, as in `r :+ v` with `v :- r`.
+ * Returns null if there is none, or if unfolding it could change a count or hide a fault.
+ */
+function viewToUnfold(
   views: readonly ClausePlan[],
   plans: readonly ClausePlan[],
   isTotal: IsTotal,
