@@ -108,6 +108,15 @@ export function expressionsIn(literal: Literal): readonly Expression[] {
   return literal.kind === 'bind' ? [literal.value] : literal.atom.args;
 }
 
+/** Returns the call of a condition `f(..)` or `f(..) == false`, or nothing for another literal. */
+export function testsIn(literal: Literal): readonly Extract<Expression, { kind: 'call' }>[] {
+  if (literal.kind !== 'condition') return [];
+  const { expression } = literal;
+  const test =
+    expression.kind === 'binary' && expression.right.kind === 'bool' ? expression.left : expression;
+  return test.kind === 'call' ? [test] : [];
+}
+
 /** Returns the plain positive atoms of `relation` in the body: not negated, `stable` or `after`. */
 export function presentAtoms({ body }: Clause, relation: string): readonly Atom[] {
   return body.flatMap((literal) =>

@@ -228,6 +228,8 @@ export interface Invariant {
   readonly conclusion: readonly Literal[];
   /** Present only in lemmas. */
   readonly counted?: Counted;
+  /** Marks a lemma that proofs use without proving it. */
+  readonly isAssumed?: true;
 }
 
 /**

@@ -159,6 +159,8 @@ export interface InvariantItem {
   readonly conclusion: readonly Literal[];
   /** The `where n = count<a>: ..` part of a lemma. */
   readonly counted?: Counted;
+  /** A lemma that starts with `assume`. */
+  readonly isAssumed?: true;
   readonly span: Span;
 }
 

@@ -9,6 +9,7 @@ import {
   compoundHash,
   distinctTerms,
   type Formula,
+  isOperator,
   type Operator,
   sameTerm,
   type Term,
@@ -231,10 +232,6 @@ function quantify(
   invariant(body.sort.kind === 'bool', 'a quantifier ranges over a formula');
   if (variables.length === 0 || body.kind === 'boolean') return body;
   return compound({ kind, variables }, [body], boolSort);
-}
-
-function isOperator(term: Term, kind: Operator['kind']): term is Compound {
-  return term.kind === 'compound' && term.operator.kind === kind;
 }
 
 function isLiteral(term: Term): boolean {

@@ -52,6 +52,13 @@ export type Term = Literal | Variable | Compound;
 /** A term of sort `bool`. */
 export type Formula = Term;
 
+export function isOperator<Kind extends Operator['kind']>(
+  term: Term,
+  kind: Kind,
+): term is Compound & { readonly operator: { readonly kind: Kind } } {
+  return term.kind === 'compound' && term.operator.kind === kind;
+}
+
 /**
  * Returns a canonical string. Two terms have the same key exactly if they are syntactically equal.
  */

@@ -34,19 +34,10 @@ export interface Obligation {
   readonly hypotheses: readonly Hypothesis[];
   readonly goal: Formula;
   readonly show: readonly ShownTerm[];
-  /**
-   * Whether the obligation has quantifiers that make it undecidable. The solver then tries
-   * E-matching, which either finds a proof or ends with `unknown`.
-   */
-  readonly instantiates: boolean;
   readonly statement: Statement;
 }
 
-export type ObligationParts = Omit<
-  Obligation,
-  'id' | 'declarations' | 'instantiates' | 'statement'
-> & {
-  readonly instantiates?: boolean;
+export type ObligationParts = Omit<Obligation, 'id' | 'declarations' | 'statement'> & {
   /**
    * Makes each tuple that no term constructs or takes apart an uninterpreted sort. A proof then holds
    * for any such values, so that about a log does not depend on the shape of its payload.
@@ -58,7 +49,6 @@ export type ObligationParts = Omit<
 export function obligation(parts: ObligationParts): Obligation {
   const names = new Set(parts.hypotheses.map((hypothesis) => hypothesis.name));
   invariant(names.size === parts.hypotheses.length, 'hypotheses have distinct names');
-  const { instantiates = false } = parts;
   const found = collectDeclarations([
     ...parts.hypotheses.map((hypothesis) => hypothesis.formula),
     parts.goal,
@@ -68,5 +58,5 @@ export function obligation(parts: ObligationParts): Obligation {
   const declarations = parts.hidesTuples ? found : { ...found, opened: all };
   const statement = printStatement(declarations, parts.hypotheses, parts.goal);
   const id = `sha256:${sha256(canonicalText(statement))}`;
-  return { ...parts, id, declarations, instantiates, statement };
+  return { ...parts, id, declarations, statement };
 }

@@ -4,16 +4,11 @@
  */
 
 import { availableParallelism } from 'node:os';
+import { type Answer, type Query, refute } from './instantiate/refute.ts';
 import type { Obligation } from './obligation.ts';
 import { ReplyCache } from './reply-cache.ts';
 import { readVerdict } from './smtlib/response.ts';
-import {
-  defaultRlimit,
-  type InstantiationStrategy,
-  scriptCharactersMax,
-  smtScript,
-  valuesQuery,
-} from './smtlib/script.ts';
+import { defaultRlimit, scriptCharactersMax, smtScript, valuesQuery } from './smtlib/script.ts';
 import { createPool, type Pool } from './thread-pool.ts';
 import { readValidity, type Validity, validityJob, validityStrategies } from './validity.ts';
 import type { Verdict } from './verdict.ts';
@@ -58,6 +53,8 @@ export interface Solver {
    * the hypotheses for vacuity, so they must be definitions or be established separately.
    */
   readonly checkValidity: (obligation: Obligation, options?: ValidityOptions) => Promise<Validity>;
+  /** Checks a query whose quantifiers range over finite relations. */
+  readonly checkFinite: (query: Query, options?: CheckOptions) => Promise<Answer>;
   /** Starts a thread before the first query. */
   readonly warm: () => Promise<void>;
   /** Stops all threads. Pending queries end with `unknown`. */
@@ -91,6 +88,8 @@ export function createSolver(options: SolverOptions = {}): Solver {
       }
       return { verdict: 'unknown', core: [] };
     },
+    checkFinite: (query, { signal } = {}) =>
+      pool.submit((ask) => refute(query, ask, 4 * rlimit), signal),
     warm: pool.warm,
     dispose: pool.dispose,
   };
@@ -104,26 +103,8 @@ interface Context {
 }
 
 async function checkOne(obligation: Obligation, context: Context): Promise<Verdict> {
-  if (!obligation.instantiates) return checkWithStrategy(null, obligation, context);
-  const shallow = await checkWithStrategy('shallow', obligation, context);
-  if (shallow.kind !== 'unknown') return shallow;
-  const structured = await checkWithStrategy('structured', obligation, context);
-  return structured.kind === 'unknown'
-    ? checkWithStrategy('deep', obligation, context)
-    : structured;
-}
-
-async function checkWithStrategy(
-  instantiates: InstantiationStrategy | null,
-  obligation: Obligation,
-  context: Context,
-): Promise<Verdict> {
-  // Instantiation tends to find a proof quickly or to diverge, so each strategy gets part of the
-  // budget.
-  const divisor = instantiates === 'deep' ? 2 : 4;
-  const rlimit = instantiates === null ? context.rlimit : context.rlimit / divisor;
   const job: Job = {
-    script: smtScript(obligation, { withCore: true, rlimit, instantiates }),
+    script: smtScript(obligation, { withCore: true, rlimit: context.rlimit }),
     onSat: valuesQuery(obligation),
     onUnsat: '(get-unsat-core)\n',
   };
@@ -138,7 +119,7 @@ async function checkWithStrategy(
 }
 
 async function solve(job: Job, { pool, cache, signal }: Context): Promise<Reply> {
-  return cache.lookup(job, () => pool.submit(job, signal));
+  return cache.lookup(job, () => pool.submit((ask) => ask(job), signal));
 }
 
 function withoutAnswer(reply: Exclude<Reply, { kind: 'answered' }>): Verdict {

@@ -6,8 +6,12 @@
 import { setMaxListeners } from 'node:events';
 import { interrupted, type Job, type Reply, startThread, type Thread } from './z3-thread.ts';
 
+/** Runs jobs one after another in the same thread. */
+export type Dialogue<T> = (ask: (job: Job) => Promise<Reply>) => Promise<T>;
+
 export interface Pool {
-  readonly submit: (job: Job, signal: AbortSignal | undefined) => Promise<Reply>;
+  /** Runs a dialogue when a thread is free. If none can serve it, each job gets the reason. */
+  readonly submit: <T>(dialogue: Dialogue<T>, signal: AbortSignal | undefined) => Promise<T>;
   /** Resolves when a thread is ready. */
   readonly warm: () => Promise<void>;
   readonly dispose: () => Promise<void>;
@@ -25,9 +29,13 @@ export interface PoolOptions {
 const waitingPerThread = 4;
 
 interface Task {
-  readonly job: Job;
+  /** Never rejects. */
+  readonly run: Dialogue<void>;
   readonly signal: AbortSignal | undefined;
-  readonly resolve: (reply: Reply) => void;
+}
+
+function refuse({ run }: Task, reply: Reply): void {
+  void run(async () => reply);
 }
 
 export function createPool({ threadsMax, wallMs }: PoolOptions): Pool {
@@ -37,11 +45,12 @@ export function createPool({ threadsMax, wallMs }: PoolOptions): Pool {
   let starting: Promise<void> | null = null;
   let disposed = false;
 
-  const run = async (thread: Thread, { job, signal, resolve }: Task): Promise<void> => {
-    const reply = await thread.submit(job, wallMs, signal);
+  const serve = async (thread: Thread, { run, signal }: Task): Promise<void> => {
+    await run(async (job) =>
+      signal?.aborted || !thread.isAlive() ? interrupted : thread.submit(job, wallMs, signal),
+    );
     if (thread.isAlive()) idle.push(thread);
     else threads.delete(thread);
-    resolve(reply);
     dispatch();
   };
 
@@ -52,7 +61,7 @@ export function createPool({ threadsMax, wallMs }: PoolOptions): Pool {
       idle.push(thread);
     } catch (error) {
       const reply: Reply = { kind: 'crashed', message: String(error) };
-      if (threads.size === 0) for (const { resolve } of waiting.splice(0)) resolve(reply);
+      if (threads.size === 0) for (const task of waiting.splice(0)) refuse(task, reply);
     }
     starting = null;
     dispatch();
@@ -71,28 +80,26 @@ export function createPool({ threadsMax, wallMs }: PoolOptions): Pool {
       const thread = takeIdle();
       if (thread === null) break;
       const task = waiting.shift();
-      if (task !== undefined) void run(thread, task);
+      if (task !== undefined) void serve(thread, task);
     }
     const wanted = Math.min(threadsMax, Math.ceil(waiting.length / waitingPerThread));
     if (threads.size < wanted && !disposed) starting ??= start();
   };
 
   return {
-    submit: (job, signal) => {
-      if (disposed || signal?.aborted) return Promise.resolve(interrupted);
+    submit: (dialogue, signal) => {
+      if (disposed || signal?.aborted) return dialogue(async () => interrupted);
       // Every queued job adds a listener to the same signal.
       if (signal !== undefined) setMaxListeners(0, signal);
-      return new Promise((resolve) => {
-        const finish = (reply: Reply): void => {
+      return new Promise((resolve, reject) => {
+        const run: Task['run'] = (ask) => {
           signal?.removeEventListener('abort', onAbort);
-          resolve(reply);
+          return dialogue(ask).then(resolve, reject);
         };
-        const task: Task = { job, signal, resolve: finish };
+        const task: Task = { run, signal };
         const onAbort = (): void => {
-          const index = waiting.indexOf(task);
-          if (index === -1) return;
-          waiting.splice(index, 1);
-          finish(interrupted);
+          waiting.splice(waiting.indexOf(task), 1);
+          refuse(task, interrupted);
         };
         signal?.addEventListener('abort', onAbort);
         waiting.push(task);
@@ -105,7 +112,7 @@ export function createPool({ threadsMax, wallMs }: PoolOptions): Pool {
     },
     dispose: async () => {
       disposed = true;
-      for (const { resolve } of waiting.splice(0)) resolve(interrupted);
+      for (const task of waiting.splice(0)) refuse(task, interrupted);
       await starting;
       await Promise.all([...threads].map((thread) => thread.end()));
     },

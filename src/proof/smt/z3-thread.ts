@@ -13,6 +13,8 @@ export interface Job {
   readonly script: string;
   readonly onSat: string;
   readonly onUnsat: string;
+  /** True to run it in the context of the thread's previous job, and not in a fresh one. */
+  readonly continues?: boolean;
 }
 
 export type Reply =

@@ -14,6 +14,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 
 const { glue, canary } = workerData;
 const started = start();
+let context = null;
 
 parentPort.on('message', async (job) => {
   try {
@@ -36,7 +37,10 @@ async function start() {
     print() {},
     printErr() {},
     instantiateWasm(imports, done) {
-      WebAssembly.instantiate(module, imports).then((instance) => done(instance, module));
+      WebAssembly.instantiate(module, imports).then((instance) => {
+        cacheEntries(instance.exports.__indirect_function_table);
+        done(instance, module);
+      });
       return {};
     },
   });
@@ -51,30 +55,38 @@ async function start() {
   return z3;
 }
 
-/** Runs a script in a fresh context, and then the follow-up query for its last result. */
-function run(z3, { script, onSat, onUnsat }) {
+/** The package looks up this table at every call that may throw. Its entries never change. */
+function cacheEntries(table) {
+  const entries = new Array(table.length);
+  const lookUp = table.get.bind(table);
+  table.get = (index) => (entries[index] ??= lookUp(index));
+}
+
+/** Runs a script, and then the follow-up query for its last result. */
+function run(z3, { script, onSat, onUnsat, continues = false }) {
+  if (!continues) renewContext(z3);
+  const answer = evaluate(z3, script);
+  const status = answer.match(/^(?:sat|unsat|unknown)$/gm)?.at(-1);
+  let query = '';
+  if (status === 'sat') query = onSat;
+  if (status === 'unsat') query = onUnsat;
+  return { answer, details: query === '' ? '' : evaluate(z3, query) };
+}
+
+function renewContext(z3) {
+  if (context !== null) z3._Z3_del_context(context);
   const config = z3._Z3_mk_config();
-  const context = z3._Z3_mk_context(config);
+  context = z3._Z3_mk_context(config);
   z3._Z3_del_config(config);
   // The default handler would end the process.
   z3._set_noop_error_handler(context);
-  try {
-    const answer = evaluate(z3, context, script);
-    const status = answer.match(/^(?:sat|unsat|unknown)$/gm)?.at(-1);
-    let query = '';
-    if (status === 'sat') query = onSat;
-    if (status === 'unsat') query = onUnsat;
-    return { answer, details: query === '' ? '' : evaluate(z3, context, query) };
-  } finally {
-    z3._Z3_del_context(context);
-  }
 }
 
 /**
  * Evaluates SMT-LIB text. It is copied to the heap, because it may not fit on the WebAssembly
  * stack.
  */
-function evaluate(z3, context, text) {
+function evaluate(z3, text) {
   const bytes = Buffer.from(`${text}\0`, 'utf8');
   const address = z3._malloc(bytes.length);
   z3.HEAPU8.set(bytes, address);

@@ -139,10 +139,11 @@ function flagTexts(flags: ChannelFlags): readonly string[] {
 /** Returns the pieces of an invariant or a lemma: `invariant name: body => conclusion`. */
 export function implicationPieces(
   kind: 'invariant' | 'lemma',
-  { name, scope, body, conclusion, counted }: Invariant,
+  { name, scope, body, conclusion, counted, isAssumed }: Invariant,
 ): Pieces {
   const [first, ...rest] = bodyPieces(conclusion);
-  const start = `${scope === 'eventually' ? scope : kind} ${name}${scope === 'now' ? ' now' : ''}:`;
+  const word = isAssumed ? 'assume' : kind;
+  const start = `${scope === 'eventually' ? scope : word} ${name}${scope === 'now' ? ' now' : ''}:`;
   const where = counted === undefined ? [] : countedPieces(counted);
   return [start, ...bodyPieces(body), `=> ${first ?? ''}`, ...rest, ...where];
 }

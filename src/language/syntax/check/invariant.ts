@@ -2,7 +2,7 @@
 
 import type { Span } from '../../../base/source.ts';
 import { nearestName } from '../../../base/suggest.ts';
-import { type Atom, atomOf, type Literal } from '../../ir/clause.ts';
+import { type Atom, atomOf, type Literal, testsIn } from '../../ir/clause.ts';
 import { type Expression, variablesOf } from '../../ir/expression.ts';
 import { boundBy, computedIn } from '../../ir/pattern.ts';
 import { printExpression } from '../../ir/print/expression.ts';
@@ -116,10 +116,10 @@ function checkRangeRestriction(
   }
 }
 
-/** Returns the variables in the arguments and the `@` of an atom, even a negated one. */
+/** Returns the variables in the arguments and the `@` of an atom, even a negated one, or of a test. */
 function namedBy(literal: Literal): readonly string[] {
   const atom = atomOf(literal);
-  if (atom === null) return [];
+  if (atom === null) return testsIn(literal).flatMap(({ args }) => args.flatMap(boundBy));
   return [...atom.args, ...(atom.at === null ? [] : [atom.at])].flatMap(boundBy);
 }
 

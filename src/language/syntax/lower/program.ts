@@ -217,6 +217,7 @@ function lowerInvariant(item: InvariantItem, lowering: Lowering): Program['invar
     body: resolveLiterals(item.body, isFact, lowering),
     conclusion: resolveLiterals(item.conclusion, isFact, lowering),
     ...(counted && { counted }),
+    ...(item.isAssumed && { isAssumed: item.isAssumed }),
   };
   lowering.names.spans.set(invariant, item.span);
   lowering.declarations.set(`invariant ${item.name.text}`, item.name.span);

@@ -15,6 +15,7 @@ export const itemWords = [
   'invariant',
   'eventually',
   'lemma',
+  'assume',
   'history',
   'workload',
 ] as const;

@@ -102,6 +102,7 @@ function parseItem(c: Cursor): Item | null {
     case 'invariant':
     case 'eventually':
     case 'lemma':
+    case 'assume':
       return parseInvariant(c);
     case 'history':
       return parseHistory(c);

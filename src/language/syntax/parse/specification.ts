@@ -17,7 +17,8 @@ import { isItemStart } from './lookahead.ts';
 
 export function parseInvariant(c: Cursor): InvariantItem | null {
   const start = c.start();
-  const kind = c.isWord('lemma') ? 'lemma' : 'invariant';
+  const assumed = c.isWord('assume') && ({ isAssumed: true } as const);
+  const kind = assumed || c.isWord('lemma') ? 'lemma' : 'invariant';
   const isEventual = c.isWord('eventually');
   c.advance();
   const noun = isEventual ? 'a property' : 'an invariant';
@@ -31,13 +32,10 @@ export function parseInvariant(c: Cursor): InvariantItem | null {
   if (body === null || !c.expect('=>', '`,` or `=>`')) return null;
   const conclusion = parseBody(c, kind);
   if (conclusion === null) return null;
-  if (kind === 'invariant' || !c.acceptWord('where')) {
-    return { kind, name, scope, body, conclusion, span: c.spanFrom(start) };
-  }
+  const item = { kind, name, scope, body, conclusion, ...assumed } as const;
+  if (kind === 'invariant' || !c.acceptWord('where')) return { ...item, span: c.spanFrom(start) };
   const counted = parseCounted(c);
-  return counted === null
-    ? null
-    : { kind, name, scope, body, conclusion, counted, span: c.spanFrom(start) };
+  return counted && { ...item, counted, span: c.spanFrom(start) };
 }
 
 /** Parses `n = count<a>: body`, which follows `where`. */

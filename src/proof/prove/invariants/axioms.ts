@@ -3,21 +3,35 @@
  * history, and the order on values.
  */
 
+import { at } from '../../../base/assert.ts';
+import { memoized } from '../../../base/memoized.ts';
 import { evaluateInteger, parameterValues } from '../../../language/ir/constant.ts';
 import { subexpressions } from '../../../language/ir/expression.ts';
+import { LIST } from '../../../language/ir/notation.ts';
 import type { Program } from '../../../language/ir/program.ts';
-import { equal, forall, implies, integer, less, variable } from '../../smt/build.ts';
+import {
+  and,
+  apply,
+  atMost,
+  equal,
+  forall,
+  implies,
+  integer,
+  less,
+  truth,
+  variable,
+} from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
-import { intSort, namedSort, type Sort, sortKey } from '../../smt/sort.ts';
+import { collectDeclarations } from '../../smt/smtlib/declaration.ts';
+import { type FunctionSymbol, intSort, namedSort, symbolKey } from '../../smt/sort.ts';
+import { rebuild } from '../../smt/substitute.ts';
 import { encodeExpression, type Scope } from '../encode/clause.ts';
 import { isOrder } from '../encode/order-axioms.ts';
-import type { NamedFormula } from '../encode/relational.ts';
+import { type NamedFormula, numbered, type Relation } from '../encode/relational.ts';
 import { uninterpreted } from '../encode/sorts.ts';
 import { quorumIntersection } from './cardinality.ts';
-import type { History } from './history.ts';
+import { columnVariables } from './formulas.ts';
 import { historyFact } from './induction-step.ts';
-import { encodedRelation } from './role-clauses.ts';
-import { columnVariables } from './tick.ts';
 
 /**
  * Returns the definitions of derived parameters, and quorum intersection for each role. Parameters
@@ -51,49 +65,63 @@ export function backgroundAxioms(program: Program): readonly NamedFormula[] {
 }
 
 /** States that the history only grows after the current tick. */
-export function historyGrowthAxioms(
-  { scope }: History,
-  names: ReadonlySet<string>,
-): readonly NamedFormula[] {
-  return scope.role.relations
-    .filter(({ name }) => names.has(name))
-    .map((each) => {
-      const relation = encodedRelation(each);
-      const args = columnVariables(relation);
-      const formula = implies(
-        historyFact('by now', { relation, args }),
-        historyFact('ever', { relation, args }),
-      );
-      return { name: `later ${each.name}`, formula: forall(args, formula) };
-    });
+export function historyGrowthAxioms(relations: readonly Relation[]): readonly NamedFormula[] {
+  return relations.map((relation) => {
+    const args = columnVariables(relation);
+    const isKept = implies(
+      historyFact('by now', { relation, args }),
+      historyFact('ever', { relation, args }),
+    );
+    return { name: `later ${relation.name}`, formula: forall(args, isKept) };
+  });
 }
 
 /**
- * Replaces the order on non-integers by the order of their integer ranks, and returns axioms that
- * make the rank injective. This is sound because a run has finitely many values. Unlike
- * `orderAxioms`, it also works under quantifiers.
+ * Returns the laws of the built-in functions that the formulas mention. The order on values that are
+ * not integers is that of their ranks, which is sound because a run has finitely many values.
  */
-export function orderByRank(formulas: readonly Formula[]): {
-  readonly formulas: readonly Formula[];
-  readonly laws: readonly Formula[];
-} {
-  const sorts = new Map<string, Sort>();
-  const rank = (term: Term): Term => {
-    sorts.set(sortKey(term.sort), term.sort);
-    return uninterpreted('place in the order', [term], intSort);
-  };
-  const replaced = (term: Term): Term => {
-    if (term.kind !== 'compound') return term;
-    const args = term.args.map(replaced);
-    const [left, right] = args;
-    return isOrder(term) && left !== undefined && right !== undefined
-      ? less(rank(left), rank(right))
-      : { ...term, args };
-  };
-  const all = formulas.map(replaced);
-  const laws = [...sorts.values()].map((sort) => {
-    const any = variable('any value', sort);
-    return forall([any], equal(uninterpreted('at place', [rank(any)], sort), any));
-  });
-  return { formulas: all, laws };
+export function builtinAxioms(formulas: readonly Formula[]): readonly NamedFormula[] {
+  const symbols = new Map(formulas.flatMap(symbolsIn).map((each) => [symbolKey(each), each]));
+  return [...symbols].flatMap(([key, symbol]) => numbered(`law of ${key}`, lawsOf(symbol)));
 }
+
+const symbolsIn = memoized((formula: Formula) => collectDeclarations([formula]).functions);
+
+function lawsOf(symbol: FunctionSymbol): readonly Formula[] {
+  const args = symbol.parameters.map((sort, index) => variable(`argument ${index}`, sort));
+  const [first = integer(0), second = integer(0)] = args;
+  const value = apply(symbol, args);
+  const size = uninterpreted('size', [value], intSort);
+  switch (symbol.name) {
+    case RANK:
+      return [forall(args, equal(uninterpreted('at rank', [value], first.sort), first))];
+    case '%':
+      return [
+        forall(
+          args,
+          implies(less(integer(0), second), and([atMost(integer(0), value), less(value, second)])),
+        ),
+      ];
+    case LIST: {
+      const isItem =
+        args.length === 1 ? equal(uninterpreted('single', [value], first.sort), first) : truth;
+      return [forall(args, and([equal(size, integer(args.length)), isItem]))];
+    }
+    default:
+      return [];
+  }
+}
+
+const RANK = 'rank of';
+
+/** Replaces the order on values that are not integers by that of their ranks. */
+export const orderByRank: (term: Term) => Term = memoized((term: Term) => {
+  if (term.kind !== 'compound') return term;
+  const args = term.args.map(orderByRank);
+  if (!isOrder(term))
+    return args.every((arg, index) => arg === term.args[index])
+      ? term
+      : rebuild(term.operator, args, term.sort);
+  const rank = (index: number): Term => uninterpreted(RANK, [at(args, index)], intSort);
+  return less(rank(0), rank(1));
+});

@@ -26,11 +26,12 @@ import { type Atom, type NamedFormula, numbered, type Relation } from '../encode
 import { uninterpreted } from '../encode/sorts.ts';
 import { isIn, setSort, sizeOf, subsetAxioms } from './cardinality.ts';
 import { Matcher } from './claim.ts';
+import { columnVariables, existsOf, forAllOf, predicate } from './formulas.ts';
 import { type History, stableName } from './history.ts';
-import type { Origins } from './origins.ts';
 import { encodedRelation, type RoleClauses, sentName } from './role-clauses.ts';
+import { type Axiom, defining } from './slice.ts';
 import { type Conjunction, type CountedFacts, everName, type Statement } from './statement.ts';
-import { bodyFormula, columnVariables, existsOf, forAllOf, predicate, Tick } from './tick.ts';
+import { bodyFormula, Tick } from './tick.ts';
 
 /**
  * A prefix of the run. The values are part of SMT symbol names.
@@ -101,31 +102,19 @@ function countedSet(counted: CountedFacts, until: Horizon): Term {
 
 function countedName(counted: CountedFacts, until: Horizon): string {
   const content = [countedFormula(counted, 'ever'), counted.element, ...counted.group];
-  return `${until} counted ${sha256(content.map(termKey).join()).slice(0, 12)}`;
+  const isTimeless = counted.facts.body.length + counted.facts.never.length === 0;
+  return `${isTimeless ? 'ever' : until} counted ${sha256(content.map(termKey).join()).slice(0, 12)}`;
 }
 
-/** Checks that a statement counts nothing, or counts the same set as `other`. */
-export function countsSame({ counted }: Statement, other: Statement): boolean {
-  if (counted === null) return true;
-  return (
-    other.counted !== null && countedName(counted, 'ever') === countedName(other.counted, 'ever')
-  );
-}
-
-/**
- * Returns the axioms of a counted set, for each horizon at which `isNamed` reports that it is used.
- */
+/** Returns the axioms of a counted set. They apply only to the sets that a query mentions. */
 export function countingAxioms(
   counted: CountedFacts,
-  isNamed: (name: string) => boolean,
+  used: readonly Horizon[],
 ): readonly NamedFormula[] {
-  const horizons: readonly Horizon[] = ['earlier', 'once', 'by now', 'ever'];
-  const used = horizons.filter((until) => isNamed(countedName(counted, until)));
   const { element, group } = counted;
   const hasSize = (until: Horizon): Formula =>
     atMost(integer(0), sizeOf(countedSet(counted, until)));
-  // Mentioning a set at one horizon triggers instantiation for the same set at the previous
-  // horizon.
+  // A set at one horizon brings in the same set at the previous one, of which more is known.
   const triggers = used.slice(1).map((until, at) => {
     const before = defined(used[at], 'the previous horizon exists');
     return forAllOf({ variables: group }, implies(hasSize(until), hasSize(before)));
@@ -158,19 +147,16 @@ function membershipAxioms(
 /** Two consecutive ticks of one node of a role, and their relation to the history. */
 export class InductionStep {
   readonly role: RoleClauses;
-  /**
-   * The relevant history relations: those that statements mention, and those that the role carries
-   * over.
-   */
-  readonly origins: Origins;
   readonly now: Tick;
   readonly before: Tick;
   readonly #history: History;
+  /** The history relations that statements are about. */
+  readonly #names: ReadonlySet<string>;
   readonly #me: Term;
 
-  constructor(history: History, role: RoleClauses, origins: Origins) {
+  constructor(history: History, role: RoleClauses, names: ReadonlySet<string>) {
     this.role = role;
-    this.origins = origins;
+    this.#names = names;
     this.#history = history;
     this.now = new Tick(role, 'now');
     this.before = new Tick(role, 'before');
@@ -180,12 +166,15 @@ export class InductionStep {
   /** The hypotheses about the current tick. */
   get present(): readonly NamedFormula[] {
     return [
-      ...this.role.scope.role.relations.flatMap((each) =>
-        this.now.definition(encodedRelation(each)),
-      ),
-      ...this.#names().flatMap((each) => this.#currentHistory(each)),
+      ...this.role.scope.role.relations.flatMap((each) => this.now.definition(each)),
+      ...this.historyRelations().flatMap((each) => this.#pastHistory(each)),
       ...this.#oneInput(this.now, 'now'),
     ];
+  }
+
+  /** The hypotheses about what the current tick adds to the history. */
+  get recorded(): readonly NamedFormula[] {
+    return this.historyRelations().flatMap((each) => this.#currentHistory(each));
   }
 
   /** The hypotheses about the previous tick, and about the state that the current tick inherits. */
@@ -195,12 +184,12 @@ export class InductionStep {
       ...this.role.scope.role.relations.flatMap((each) => {
         const relation = encodedRelation(each);
         return [
-          ...this.before.definition(relation),
-          ...(this.role.next.has(each.name) ? this.before.nextTickDefinition(relation) : []),
+          ...this.before.definition(each),
+          ...(this.role.next.has(each.name) ? this.before.nextTickDefinition(each) : []),
           ...this.#kept(relation, each.durable),
         ];
       }),
-      ...this.#names().flatMap((each) => this.#previousHistory(each)),
+      ...this.historyRelations().flatMap((each) => this.#previousHistory(each)),
       ...this.#oneInput(this.before, 'before'),
     ];
   }
@@ -210,7 +199,7 @@ export class InductionStep {
     const { program, role } = this.role.scope;
     if (role.sequential !== true) return [];
     const laws = inboundChannels(program, role.name).map((channel, index) => {
-      const args = columnVariables(encodedRelation({ ...channel, durable: false }));
+      const args = columnVariables(encodedRelation(channel));
       const values = [integer(index), ...args];
       const isTheInput = values.map((value, at) => {
         const part = at === 0 ? 'channel' : `${channel.name} ${at}`;
@@ -221,9 +210,13 @@ export class InductionStep {
     return numbered(`one input ${when}`, laws);
   }
 
-  #names(): readonly Relation[] {
+  get name(): string {
+    return this.role.scope.role.name;
+  }
+
+  historyRelations(): readonly Relation[] {
     return this.#history.scope.role.relations
-      .filter(({ name }) => this.origins.names.has(name))
+      .filter(({ name }) => this.#names.has(name))
       .map(encodedRelation);
   }
 
@@ -273,21 +266,30 @@ export class InductionStep {
       laws.push(implies(and([before.kept(name, args), not(startsEmpty), isRolledBack]), kept));
     }
     const closed = laws.map((law) => forall(args, law));
-    return numbered(`${name} from tick to tick`, closed);
+    return defining(`now kept ${name}`, ['+', '-'], closed).map(deferred);
+  }
+
+  /** States what the current tick shows about the history before it. */
+  #pastHistory(relation: Relation): readonly NamedFormula[] {
+    const args = columnVariables(relation);
+    const producer = this.#producerOf(relation.name);
+    const isOnlyHolder = producer?.isHeld === true && this.#isOnlyHolder(relation.name);
+    const wasHeld = historyFact('once', { relation, args });
+    return this.#historyAxioms(relation, 'until now', [
+      isOnlyHolder ? implies(wasHeld, producer.isExclusive(args)) : truth,
+      this.#arrives(relation, this.now, 'once'),
+    ]);
   }
 
   /** States how the current tick extends the history of a relation. */
   #currentHistory(relation: Relation): readonly NamedFormula[] {
     const args = columnVariables(relation);
     const at = (until: Horizon): Formula => historyFact(until, { relation, args });
-    const producer = this.#producerOf(relation.name);
-    const isOnlyHolder = producer?.isHeld === true && this.#isOnlyHolder(relation.name);
+    const happens = this.#producerOf(relation.name)?.happens(this.now, args) ?? falsity;
     return this.#historyAxioms(relation, 'now', [
-      ...(isOnlyHolder ? [implies(at('by now'), producer.isExclusive(args))] : []),
       implies(at('once'), at('by now')),
       this.#records(relation, this.now, 'by now'),
-      implies(at('by now'), or([at('once'), producer?.happens(this.now, args) ?? falsity])),
-      this.#arrives(relation, this.now, 'once'),
+      implies(at('by now'), or([at('once'), happens])),
     ]);
   }
 
@@ -305,15 +307,16 @@ export class InductionStep {
     const at = (until: Horizon): Formula => historyFact(until, { relation, args });
     const producer = this.#producerOf(relation.name);
     const happened = producer?.happens(this.before, args) ?? falsity;
-    return this.#historyAxioms(relation, 'before', [
-      implies(at('earlier'), at('once')),
-      or([this.begins, this.#records(relation, this.before, 'once')]),
-      implies(
-        and([at('once'), producer?.isExclusive(args) ?? falsity]),
-        and([not(this.begins), or([at('earlier'), happened])]),
-      ),
-      this.#arrives(relation, this.before, 'earlier'),
-    ]);
+    const isOwn = and([at('once'), producer?.isExclusive(args) ?? falsity]);
+    const hasOrigin = implies(isOwn, and([not(this.begins), or([at('earlier'), happened])]));
+    return [
+      ...this.#historyAxioms(relation, 'before', [
+        implies(at('earlier'), at('once')),
+        or([this.begins, this.#records(relation, this.before, 'once')]),
+        this.#arrives(relation, this.before, 'earlier'),
+      ]),
+      ...this.#historyAxioms(relation, 'of this node', [hasOrigin]).map(deferred),
+    ];
   }
 
   #historyAxioms(
@@ -380,6 +383,11 @@ export class InductionStep {
       isExclusive: (args) => or(senders.map((at) => equal(args[at] ?? me, me))),
     };
   }
+}
+
+/** Many statements follow from others in the same tick, so the search turns to the previous one late. */
+function deferred(axiom: Axiom): Axiom {
+  return { ...axiom, isDeferred: true };
 }
 
 interface Producer {

@@ -9,19 +9,15 @@ import { and, equal, forall, implies, or, truth, variable } from '../../smt/buil
 import { type Formula, type Term, termKey, type Variable } from '../../smt/formula.ts';
 import { substitute } from '../../smt/substitute.ts';
 import { encodeClauses } from '../encode/clause.ts';
-import {
-  type Atom,
-  type Clause,
-  type NamedFormula,
-  numbered,
-  type Relation,
-} from '../encode/relational.ts';
+import type { Atom, Clause, Relation } from '../encode/relational.ts';
 import { uninterpreted } from '../encode/sorts.ts';
 import { elementOf, isIn, setSort, sizeOf } from './cardinality.ts';
 import { extremumSubstitution } from './claim.ts';
+import { columnVariables, derivationFormula } from './formulas.ts';
 import type { History } from './history.ts';
+import { type Horizon, historyFact } from './induction-step.ts';
 import { encodedRelation } from './role-clauses.ts';
-import { columnVariables, derivationFormula } from './tick.ts';
+import { type Axiom, defining } from './slice.ts';
 
 /** A set of history relations, and the provenance axioms for them. */
 export class Origins {
@@ -42,13 +38,15 @@ export class Origins {
     this.#history = history;
   }
 
-  /** Returns the axioms. `holds` states that an atom is in the history. */
-  axioms(holds: (atom: Atom) => Formula): readonly NamedFormula[] {
+  axioms(until: Horizon): readonly Axiom[] {
+    const holds = (atom: Atom): Formula => historyFact(until, atom);
     const { scope, clauses, messages } = this.#history;
     return scope.role.relations
       .filter(({ name }) => this.names.has(name) && clauses.has(name) && !messages.has(name))
       .filter(({ name }) => !this.#isRecursive(name))
-      .flatMap((each) => this.#origin(encodedRelation(each), holds));
+      .flatMap((each) =>
+        defining(`${until} ${each.name}`, ['+'], this.#origin(encodedRelation(each), holds)),
+      );
   }
 
   /**
@@ -62,7 +60,7 @@ export class Origins {
     return reachable(sources(name), sources).has(name);
   }
 
-  #origin(relation: Relation, holds: (atom: Atom) => Formula): readonly NamedFormula[] {
+  #origin(relation: Relation, holds: (atom: Atom) => Formula): readonly Formula[] {
     const history = this.#history;
     const clauses = (history.clauses.get(relation.name) ?? []).flatMap((clause) =>
       encodeClauses(history.scope, clause, () => []),
@@ -82,7 +80,7 @@ export class Origins {
       if (count !== null) laws.push(count.elementsAreDerived);
     }
     const hasOrigin = forall(args, implies(fact, or(alternatives)));
-    return numbered(`origin of ${relation.name}`, [hasOrigin, ...laws]);
+    return [hasOrigin, ...laws];
   }
 }
 

@@ -18,6 +18,7 @@ import type { ObligationResult } from '../../smt/query-file.ts';
 import type { Solver } from '../../smt/solver.ts';
 import { auxiliaryClaims } from './auxiliary-claims.ts';
 import { type Claim, claimKey, claimOf, derivationsOf } from './claim.ts';
+import type { InductionFailure } from './counterexample.ts';
 import type { CoveredRuns } from './definedness.ts';
 import { type Case, casesOf, obligationOf } from './derivation-induction.ts';
 import { type History, historyOf } from './history.ts';
@@ -41,6 +42,7 @@ export interface ProvedInvariant {
 export interface UnprovedInvariant {
   readonly kind: 'not shown';
   readonly reason: string;
+  readonly failure?: InductionFailure;
 }
 
 /** The maximum number of claims explored for one invariant. */
@@ -68,8 +70,9 @@ export async function proveInvariants(
   const isOpen = (invariant: Invariant): boolean => !outcomes.has(invariant);
   const [invariants, lemmas] = [whole.invariants.filter(isOpen), whole.lemmas.filter(isOpen)];
   const program = { ...whole, invariants, lemmas };
-  for (const [invariant, found] of await proveByTicks(program, solver, signal, runs)) {
-    outcomes.set(invariant, { kind: 'proved', by: 'ticks', ...found });
+  const byTicks = await proveByTicks(program, solver, { signal, runs });
+  for (const [invariant, found] of byTicks) {
+    if (found.kind === 'proved') outcomes.set(invariant, { ...found, by: 'ticks' });
   }
   const claims = program.invariants
     .filter(({ scope }) => scope === 'ever')
@@ -80,15 +83,16 @@ export async function proveInvariants(
     if (outcomes.has(invariant)) continue;
     const outcome = await new Search({ history, solver, signal, proved }).prove(claim);
     if (outcome.kind === 'proved') proved.push(claim);
-    outcomes.set(invariant, outcome);
+    if (outcome.kind === 'proved' || !byTicks.has(invariant)) outcomes.set(invariant, outcome);
   }
-  const notInductive = unproved(
-    'the declared invariants do not imply that every tick preserves it',
-  );
-  return all.map((invariant) => ({
-    invariant,
-    outcome: outcomes.get(invariant) ?? notInductive,
-  }));
+  const outcomeOf = (invariant: Invariant): InvariantProof['outcome'] => {
+    const failed = byTicks.get(invariant);
+    const unsupported = unproved('induction on ticks does not support it');
+    return outcomes.get(invariant) ?? (failed?.kind === 'not shown' ? failed : unsupported);
+  };
+  return all
+    .filter(({ isAssumed }) => !isAssumed)
+    .map((invariant) => ({ invariant, outcome: outcomeOf(invariant) }));
 }
 
 /** Returns why the encoding would not mean what the invariant does, or null. */

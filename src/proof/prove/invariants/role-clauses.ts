@@ -24,7 +24,7 @@ import { encodeClauses, encodeExpression, type Scope } from '../encode/clause.ts
 import * as smt from '../encode/relational.ts';
 import { sortOf } from '../encode/sorts.ts';
 import { type CoveredRuns, definednessOf } from './definedness.ts';
-import type { History } from './history.ts';
+import { withSumsAsCounts } from './sums.ts';
 
 /**
  * Returns the name of the relation of outgoing messages. The space prevents a clash with program
@@ -53,6 +53,7 @@ export class RoleClauses {
   readonly initial: readonly smt.Atom[];
   /** The inbound channels whose messages arrive as they were sent, because no lattice merges them. */
   readonly channels: ReadonlySet<string>;
+  readonly mayOverflow: boolean;
 
   constructor(program: Program, role: Role, runs: CoveredRuns) {
     const sent = outboundChannels(program, role.name).map(({ name, columns, to }): Relation => {
@@ -65,9 +66,11 @@ export class RoleClauses {
       clauses.flatMap((clause) => encodeExactly(scope, clause, runs));
     const byHead = (clauses: readonly Clause[]): ReadonlyMap<string, readonly RoleClause[]> =>
       groupBy(encode(clauses), ({ head }) => head.relation.name);
+    const clauses = runs === 'all' ? role.clauses : withSumsAsCounts(role);
     this.scope = scope;
-    this.now = byHead(role.clauses.filter(({ kind }) => kind !== 'next').map(asDerivation));
-    this.next = byHead(role.clauses.filter(({ kind }) => kind === 'next'));
+    this.mayOverflow = runs === 'all';
+    this.now = byHead(clauses.filter(({ kind }) => kind !== 'next').map(asDerivation));
+    this.next = byHead(clauses.filter(({ kind }) => kind === 'next'));
     this.initial = encode(role.initial.map(asClause)).map(({ head }) => head);
     this.channels = new Set(
       inboundChannels(program, role.name).flatMap(({ name, columns }) =>
@@ -88,20 +91,22 @@ export class RoleClauses {
     });
   }
 
-  /** Returns the history names of the relations that have next-tick clauses. */
-  carriedNames(history: History): readonly string[] {
-    const { role } = this.scope;
-    return role.relations
-      .filter(({ name }) => this.next.has(name))
-      .map(({ name }) => history.nameOf(role, name));
-  }
-
-  /** Checks whether the body of a clause depends on its head within one tick. */
-  isRecursive({ head, body }: smt.Clause): boolean {
-    const namesIn = (atoms: readonly smt.Atom[]) => atoms.map(({ relation }) => relation.name);
-    const sources = (name: string) =>
-      (this.now.get(name) ?? []).flatMap((each) => namesIn(each.body));
-    return reachable(namesIn(body), sources).has(head.relation.name);
+  /**
+   * Checks that each lattice column of a relation is the greatest or least of the values that one tick
+   * derives. A cycle would also read values that are later replaced, and messages merge elsewhere.
+   */
+  hasExtremes({ name, columns }: Relation): boolean {
+    const sources = (of: string): readonly string[] =>
+      (this.now.get(of) ?? []).flatMap(({ body }) =>
+        body.flatMap(({ relation }) => (relation.earlier ? [] : [relation.name])),
+      );
+    return (
+      columns.every(
+        ({ type }) => type.kind !== 'lattice' || ['min', 'max'].includes(type.lattice.kind),
+      ) &&
+      !name.startsWith(sentName('')) &&
+      !reachable(sources(name), sources).has(name)
+    );
   }
 
   /** Returns the kind of a name in the role, such as `relation`, `static` or `members`. */
@@ -119,7 +124,10 @@ export class RoleClauses {
   }
 }
 
-export function encodedRelation({ name, columns }: Relation): smt.Relation {
+export function encodedRelation({
+  name,
+  columns,
+}: Pick<Relation, 'name' | 'columns'>): smt.Relation {
   return smt.relation(
     name,
     columns.map((column) => [column.name, sortOf(column.type)] as const),

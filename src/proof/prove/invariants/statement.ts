@@ -4,12 +4,13 @@
  * invariant, and to `ever r(..)` in a single-tick invariant.
  */
 
-import { volatile } from '../../../language/ir/build.ts';
+import { holds, volatile } from '../../../language/ir/build.ts';
 import {
   atomOf,
   type Clause,
   type Atom as IrAtom,
   type Literal,
+  testsIn,
   variablesIn,
 } from '../../../language/ir/clause.ts';
 import { type Expression, int, ME, WILDCARD } from '../../../language/ir/expression.ts';
@@ -59,6 +60,7 @@ export interface CountedFacts {
 /** These cannot clash with names of the program. */
 const everPrefix = 'ever ';
 const neverPrefix = 'never ';
+const testPrefix = 'test ';
 
 /** Returns the history name of an `ever` atom, or null for an atom about the current tick. */
 export function everName(name: string): string | null {
@@ -77,9 +79,10 @@ export function statementOf(
     .flatMap((each): readonly Relation[] =>
       [everPrefix, neverPrefix].map((prefix) => ({ ...each, name: prefix + each.name })),
     );
+  const tests = program.functions.map((each) => volatile(testPrefix + each.name, each.parameters));
   const scope = {
     program,
-    role: { ...role, relations: [...role.relations, ...past, volatile(emptyHead, [])] },
+    role: { ...role, relations: [...role.relations, ...past, ...tests, volatile(emptyHead, [])] },
   };
   const isMembers = (relation: string): boolean =>
     program.roles.some((each) => each.name === relation);
@@ -98,10 +101,10 @@ export function statementOf(
   const premise = located(body, invariant.scope);
   const whole = [...premise, ...located(conclusion, invariant.scope, variablesIn(premise))];
   const all = [...whole, ...located(counted?.body ?? [], 'ever')];
-  // Infer types from all literals, because a variable may occur only in counted or negated atoms.
+  // Infer types from all literals, because a variable may occur only in a count, a negation or a test.
   const number: Literal[] =
     counted === undefined ? [] : [{ kind: 'bind', variable: counted.variable, value: int(0) }];
-  const typed = [...written(all).body, ...number];
+  const typed = [...written(all).body.flatMap(asTyped), ...number];
   const encode = (literals: readonly Literal[]): Encoded =>
     encodeClause(scope, written(literals), () => [], typed);
   // Each of these clauses extends the previous one.
@@ -120,6 +123,12 @@ export function statementOf(
             outer: stated.variables,
           }),
   };
+}
+
+/** Returns literals that give types to the variables of a literal. */
+function asTyped(literal: Literal): readonly Literal[] {
+  if (literal.kind === 'negated') return [{ ...literal, kind: 'atom' }];
+  return [literal, ...testsIn(literal).map((each) => holds(testPrefix + each.function, each.args))];
 }
 
 /** Returns the literals and variables that `clause` adds to its prefix `before`. */
@@ -202,6 +211,11 @@ function isHere(at: Expression, bound: readonly string[]): Literal {
   return at.kind === 'variable' && !bound.includes(at.name)
     ? { kind: 'bind', variable: at.name, value: ME }
     : { kind: 'condition', expression: { kind: 'binary', operator: '==', left: at, right: ME } };
+}
+
+/** Returns the statement about arbitrary constants, which are named like the variables of its premise. */
+export function withConstants(statement: Statement): Statement {
+  return { ...statement, premise: { ...statement.premise, variables: [] } };
 }
 
 /**

@@ -27,9 +27,7 @@ export function readVerdict(obligation: Obligation, answer: string, details: str
     return { kind: 'error', message: `unexpected values: ${excerpt(details)}` };
   }
   if (main === 'unknown') return { kind: 'unknown', reason: explain(reason ?? '') };
-  // Outside the decidable fragments, the solver cannot show that the hypotheses are satisfiable. It
-  // must suffice there that it found no contradiction.
-  if (vacuity === 'unknown' && !obligation.instantiates) {
+  if (vacuity === 'unknown') {
     return { kind: 'unknown', reason: 'the hypotheses may contradict each other' };
   }
   const core = parseCore(obligation, details);

@@ -28,11 +28,10 @@ export interface ScriptOptions {
 }
 
 /**
- * How far E-matching goes. `shallow` has lower instantiation thresholds and ends sooner.
- * `structured` has the thresholds of `deep`, but splits cases in the order of the formulas. Each of
- * those two often succeeds where the other diverges.
+ * How E-matching splits cases. `structured` follows the order of the formulas. Each of the two often
+ * succeeds where the other diverges.
  */
-export type InstantiationStrategy = 'shallow' | 'deep' | 'structured';
+export type InstantiationStrategy = 'deep' | 'structured';
 
 /** The marker that a script echoes before the main check. */
 export const mainMark = '#main';
@@ -64,8 +63,6 @@ export function printOptions({
     '(set-option :sat.random_seed 0)',
     `(set-option :auto_config ${instantiates === null})`,
     `(set-option :smt.mbqi ${instantiates === null})`,
-    `(set-option :smt.qi.eager_threshold ${instantiates === 'shallow' ? '7.0' : '10.0'})`,
-    `(set-option :smt.qi.lazy_threshold ${instantiates === 'shallow' ? '7.0' : '20.0'})`,
     `(set-option :smt.case_split ${instantiates === 'structured' ? 3 : 1})`,
   ];
 }
