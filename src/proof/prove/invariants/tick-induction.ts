@@ -122,7 +122,7 @@ export class Search {
     const { counterexample, reason } = step.answer;
     if (counterexample === null) return { kind: 'not shown', reason };
     const failure = describeFailure(step.goal, counterexample);
-    return { kind: 'not shown', reason: 'the lemmas allow a tick that breaks it', failure };
+    return { kind: 'not shown', reason, failure };
   }
 
   get #open(): readonly Candidate[] {

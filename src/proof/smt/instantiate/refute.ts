@@ -80,6 +80,7 @@ export async function refute(
   const instances = new Instances();
   const violations = new Violations([negated, ...axioms], instances);
   const query = new GroundQuery(ask, rlimit);
+  let structure: Structure | null = null;
   let added = isUniversal(negated.formula) ? [] : [instances.add(negated, new Map(), 0)];
   for (let checks = 0; checks < checksMax && instances.all.length < instancesMax; checks += 1) {
     for (const instance of added) {
@@ -87,7 +88,7 @@ export async function refute(
       if (!instance.axiom.isNested) query.assume(instance.axiom.flag);
     }
     const answer = await query.check();
-    if (answer.kind === 'unknown') return unproved(answer.reason, null);
+    if (answer.kind === 'unknown') return unproved(answer.reason, structure);
     if (answer.kind === 'unsat') {
       const flags = new Set(answer.core.map(({ name }) => name));
       const used = instances.all.filter(({ axiom }) => flags.has(axiom.flag.name));
@@ -97,15 +98,15 @@ export async function refute(
       const needed = instances.all.filter(({ axiom }) => sources.has(axiom.source));
       return { kind: 'proved', core, instances: needed };
     }
-    const structure = new Structure(answer.assignment, instances);
+    structure = new Structure(answer.assignment, instances);
     added = [...violations.repair(structure)];
     if (added.length > 0) continue;
     const reason = violations.isCutOff
       ? 'the search has reached its depth'
-      : 'it has a counterexample';
+      : 'the lemmas allow a counterexample';
     return unproved(reason, structure);
   }
-  return unproved('the search has reached its length', null);
+  return unproved('the search has reached its length', structure);
 }
 
 function unproved(reason: string, counterexample: Structure | null): Unproved {
