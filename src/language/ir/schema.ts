@@ -9,6 +9,9 @@ import { callsIn, type Expression } from './expression.ts';
 import type { Channel, Dependency, Invariant, Program, Role } from './program.ts';
 import { type Column, printType } from './type.ts';
 
+/** The role that stands for the other layers in a proof, and sends the facts of the input ports. */
+export const ENVIRONMENT = 'the environment';
+
 /** The schema of something that a body atom can read. `members` is the member list of a role. */
 export interface Visible {
   readonly kind: 'relation' | 'channel' | 'timer' | 'members' | 'static';

@@ -1,11 +1,11 @@
 /** Builds the programs on which a log is checked against `std/contract.ir`, without a service. */
 
-import { at, defined } from '../../base/assert.ts';
+import { defined } from '../../base/assert.ts';
 import { camelCase } from '../../base/unused-name.ts';
-import { unreliable } from '../ir/build.ts';
+import { componentRole, unreliable } from '../ir/build.ts';
 import type { Atom } from '../ir/clause.ts';
 import type { Invariant, Program } from '../ir/program.ts';
-import { relationsIn } from '../ir/schema.ts';
+import { ENVIRONMENT, relationsIn } from '../ir/schema.ts';
 import { type Expanded, finishExpansion } from './expand.ts';
 import { declaredNames, Expansion, type Module } from './expansion.ts';
 import { type Log, ports } from './ports.ts';
@@ -55,25 +55,32 @@ export function contractProgram(log: Log, contract: Module): Expanded {
  */
 export function openProgram(log: Log, closed: Program): Program {
   const { program } = log;
-  const clients = closed.roles.filter(({ external }) => external);
-  const from = at(clients, 0).name;
-  const isInput = (name: string) => log.ports.has(name) && ports[name]?.direction === 'in';
-  const inputs = program.roles.flatMap(({ name: to, relations }) =>
+  const inputs = [...log.ports].filter((name) => ports[name]?.direction === 'in');
+  const own = new Set(declaredNames(program));
+  return {
+    ...withInputPorts(program, inputs),
+    lemmas: renameClashes(log, program.lemmas, closed.invariants),
+    invariants: closed.invariants.filter((each) => relationsIn(each).every((n) => own.has(n))),
+  };
+}
+
+/** Turns relations into channels from a client, so that they may hold any facts in any tick. */
+export function withInputPorts(program: Program, inputs: readonly string[]): Program {
+  const from = ENVIRONMENT;
+  const channels = program.roles.flatMap(({ name: to, relations }) =>
     relations
-      .filter(({ name }) => isInput(name))
+      .filter(({ name }) => inputs.includes(name))
       .map(({ name, columns }) => unreliable(name, columns, { from, to })),
   );
   const roles = program.roles.map((role) => ({
     ...role,
-    relations: role.relations.filter(({ name }) => !isInput(name)),
+    relations: role.relations.filter(({ name }) => !inputs.includes(name)),
   }));
-  const own = new Set(declaredNames(program));
+  const environment = { ...componentRole(from, from, []), of: null, external: true };
   return {
     ...program,
-    roles: [...roles, ...clients],
-    channels: [...program.channels, ...inputs],
-    lemmas: renameClashes(log, program.lemmas, closed.invariants),
-    invariants: closed.invariants.filter((each) => relationsIn(each).every((n) => own.has(n))),
+    roles: [...roles, environment],
+    channels: [...program.channels, ...channels],
   };
 }
 

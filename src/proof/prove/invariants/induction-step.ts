@@ -4,7 +4,7 @@
  */
 import { defined } from '../../../base/assert.ts';
 import { sha256 } from '../../../base/digest.ts';
-import { inboundChannels } from '../../../language/ir/schema.ts';
+import { ENVIRONMENT, inboundChannels } from '../../../language/ir/schema.ts';
 import {
   and,
   atMost,
@@ -198,7 +198,8 @@ export class InductionStep {
   #oneInput(tick: Tick, when: string): readonly NamedFormula[] {
     const { program, role } = this.role.scope;
     if (role.sequential !== true) return [];
-    const laws = inboundChannels(program, role.name).map((channel, index) => {
+    const messages = inboundChannels(program, role.name).filter(({ from }) => from !== ENVIRONMENT);
+    const laws = messages.map((channel, index) => {
       const args = columnVariables(encodedRelation(channel));
       const values = [integer(index), ...args];
       const isTheInput = values.map((value, at) => {
@@ -252,12 +253,14 @@ export class InductionStep {
     if (!isCarried && !isDurable) return [];
     const args = columnVariables(relation);
     const left = isCarried ? before.leaves(name, args) : before.holds(name, args);
-    const startsEmpty = isDurable ? now.isFirst : or([now.isFirst, now.isRestart]);
+    const startsEmptyIn = (tick: Tick): Formula =>
+      isDurable ? tick.isFirst : or([tick.isFirst, tick.isRestart]);
+    const startsEmpty = startsEmptyIn(now);
     const isRolledBack = isDurable ? and([now.isRestart, this.#isFlushLost]) : falsity;
     const kept = now.kept(name, args);
     const laws = [
       not(and([startsEmpty, kept])),
-      not(and([before.isFirst, before.kept(name, args)])),
+      not(and([startsEmptyIn(before), before.kept(name, args)])),
       implies(and([kept, not(isRolledBack)]), left),
       implies(and([kept, isRolledBack]), before.kept(name, args)),
     ];

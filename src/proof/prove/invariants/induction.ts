@@ -8,13 +8,11 @@
  *   votes that is completed long after a proposal that must respect it.
  */
 
-import { memoized } from '../../../base/memoized.ts';
 import type { Invariant, Program } from '../../../language/ir/program.ts';
 import { implies, not } from '../../smt/build.ts';
-import type { Formula } from '../../smt/formula.ts';
 import type { Query } from '../../smt/instantiate/refute.ts';
 import { backgroundAxioms, builtinAxioms, historyGrowthAxioms, orderByRank } from './axioms.ts';
-import type { CoveredRuns } from './definedness.ts';
+import { type CoveredRuns, withDefinedness } from './definedness.ts';
 import { type History, historyOf } from './history.ts';
 import {
   countingAxioms,
@@ -31,7 +29,6 @@ import {
   everName,
   historyNames,
   type Statement,
-  splitConclusion,
   statementOf,
   withConstants,
 } from './statement.ts';
@@ -44,7 +41,7 @@ export interface Candidate {
   readonly statement: Statement;
 }
 
-/** A query for a part of a statement, whose premise has constants in place of its variables. */
+/** A query for a statement, whose premise has constants in place of its variables. */
 export interface Goal extends Query {
   readonly statement: Statement;
   readonly view: View;
@@ -83,7 +80,8 @@ export class Induction {
         // A whole-run invariant reads only the history, so the scope of any role will do.
         const scope = (role ?? roles[0])?.scope;
         if (scope === undefined) continue;
-        statements.push({ invariant, role, statement: statementOf(scope, history, invariant) });
+        const stated = runs === 'without failure' ? invariant : withDefinedness(program, invariant);
+        statements.push({ invariant, role, statement: statementOf(scope, history, stated) });
       }
     }
     const mentioned = statements.flatMap(({ statement }) => historyNames(statement));
@@ -231,12 +229,11 @@ export class Induction {
       const axioms = counted.flatMap((each) => countingAxioms(each, horizons));
       return [...new Map(axioms.map((each) => [each.name, each])).values()];
     });
-    return partsOf(candidate).map((statement): Goal => {
-      const goal = orderByRank(statementFormula(statement, view));
-      const given = sliceFor(goal, [...known, ...counting]);
-      const laws = builtinAxioms([goal, ...given.map(({ formula }): Formula => formula)]);
-      return { hypotheses: [...given, ...laws], goal, statement, view, step };
-    });
+    const statement = withConstants(candidate.statement);
+    const goal = orderByRank(statementFormula(statement, view));
+    const given = sliceFor(goal, [...known, ...counting]);
+    const laws = builtinAxioms([goal, ...given.map(({ formula }) => formula)]);
+    return [{ hypotheses: [...given, ...laws], goal, statement, view, step }];
   }
 
   #once(meaning: string, build: () => readonly Axiom[]): readonly Axiom[] {
@@ -265,8 +262,6 @@ export class Induction {
     );
   }
 }
-
-const partsOf = memoized(({ statement }: Candidate) => splitConclusion(withConstants(statement)));
 
 /** Returns the horizons at which a query may count, the earliest first. */
 function horizonsIn({ tick, until }: View, step: InductionStep | null): readonly Horizon[] {

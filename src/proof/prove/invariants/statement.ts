@@ -21,7 +21,6 @@ import { intSort } from '../../smt/sort.ts';
 import { encodeClause, encodeExpression, type Scope } from '../encode/clause.ts';
 import type { Atom, Clause as Encoded } from '../encode/relational.ts';
 import { elementOf } from './cardinality.ts';
-import { withDefinedness } from './definedness.ts';
 import { emptyHead, type History, headlessClause, stableName } from './history.ts';
 
 /**
@@ -73,7 +72,7 @@ export function statementOf(
   history: History,
   invariant: Invariant,
 ): Statement {
-  const { name, body, conclusion, counted } = withDefinedness(program, invariant);
+  const { name, body, conclusion, counted } = invariant;
   const past = history.scope.role.relations
     .filter((each) => each.columns.length > 0)
     .flatMap((each): readonly Relation[] =>
@@ -216,44 +215,6 @@ function isHere(at: Expression, bound: readonly string[]): Literal {
 /** Returns the statement about arbitrary constants, which are named like the variables of its premise. */
 export function withConstants(statement: Statement): Statement {
   return { ...statement, premise: { ...statement.premise, variables: [] } };
-}
-
-/**
- * Splits a statement into several with the same premise. Literals of the conclusion that share an
- * existential variable stay together.
- */
-export function splitConclusion(statement: Statement): readonly Statement[] {
-  const { variables, body, conditions } = statement.conclusion;
-  const existentials = new Set(variables.map(termKey));
-  const existentialsIn = (terms: readonly Term[]): readonly string[] => {
-    const keys = terms.flatMap(freeVariables).map(termKey);
-    return keys.filter((key) => existentials.has(key));
-  };
-  let groups: readonly LiteralGroup[] = [];
-  /** Adds a literal, and merges it with the groups that share a variable with it. */
-  const add = (literal: LiteralGroup): void => {
-    const overlaps = ({ keys }: LiteralGroup) => keys.some((key) => literal.keys.includes(key));
-    const parts = [...groups.filter(overlaps), literal];
-    const merged = {
-      keys: parts.flatMap((part) => part.keys),
-      body: parts.flatMap((part) => part.body),
-      conditions: parts.flatMap((part) => part.conditions),
-    };
-    groups = [...groups.filter((group) => !overlaps(group)), merged];
-  };
-  for (const atom of body) add({ keys: existentialsIn(atom.args), body: [atom], conditions: [] });
-  for (const condition of conditions) {
-    add({ keys: existentialsIn([condition.formula]), body: [], conditions: [condition] });
-  }
-  return groups.map(({ keys, ...literals }) => {
-    const used = variables.filter((each) => keys.includes(termKey(each)));
-    return { ...statement, conclusion: { ...literals, variables: used, never: [], negated: [] } };
-  });
-}
-
-/** Literals of a conclusion, with the `termKey` of each existential variable in them. */
-interface LiteralGroup extends Pick<Conjunction, 'body' | 'conditions'> {
-  readonly keys: readonly string[];
 }
 
 /** Returns the history relations that a statement mentions. */

@@ -1,6 +1,7 @@
 /** The values that a solver's model gives to the terms of a ground query. */
 
 import { memoized } from '../../../base/memoized.ts';
+import { sortedBy } from '../../../base/order.ts';
 import { type Compound, isOperator, type Term, termKey } from '../formula.ts';
 import { symbolKey } from '../sort.ts';
 
@@ -42,6 +43,8 @@ export class Assignment {
   /** The values of the ground terms that were evaluated. */
   readonly #known = new Map<Term, Value>();
   #unchosen = 0;
+  /** The placeholders that are known to equal another value. */
+  readonly #aliases = new Set<Value>();
 
   /** The terms are constants and applications, each after its subterms. */
   constructor(values: readonly Valued[]) {
@@ -55,6 +58,19 @@ export class Assignment {
     if (!isChosen || term.sort.kind === 'bool' || this.valueOf(term, null) !== undefined) return;
     this.#unchosen += 1;
     this.#set(term, `?${this.#unchosen}`);
+  }
+
+  /** Notes that the solver will give two terms the same value. */
+  equate(terms: readonly Term[]): void {
+    const values = this.valuesOf(terms, null) ?? [];
+    const placeholders = values.filter((each) => typeof each === 'string' && isUnchosen(each));
+    const newest = sortedBy(placeholders, (each) => Number(`${each}`.slice(1))).at(-1);
+    if (newest !== undefined && new Set(values).size > 1) this.#aliases.add(newest);
+  }
+
+  /** Checks for a value whose facts will merge with others, so that they need no instances yet. */
+  hasAlias(environment: Environment): boolean {
+    return [...environment.values()].some((each) => each !== null && this.#aliases.has(each.value));
   }
 
   /** Pairs a constant with its value, or with a placeholder. */

@@ -75,3 +75,10 @@ export const hasWitnesses: (formula: Term) => boolean = memoized((formula: Term)
     (isQuantifier(formula) && formula.operator.kind === 'exists') || formula.args.some(hasWitnesses)
   );
 });
+
+/** Checks whether an instance of a formula in normal form may need a fact or a witness. */
+export const addsFacts: (formula: Term) => boolean = memoized((formula: Term) => {
+  if (isOperator(formula, 'apply') || isOperator(formula, 'exists')) return true;
+  const isJunction = isOperator(formula, 'and') || isOperator(formula, 'or');
+  return (isJunction || isOperator(formula, 'forall')) && formula.args.some(addsFacts);
+});

@@ -182,6 +182,7 @@ export class Structure {
       if (isOperator(formula, 'apply')) this.#addRow(symbolOf(formula), formula.args);
       const [atom] = isNegatedAtom(formula) ? formula.args : [];
       if (atom?.kind === 'compound') this.#denied.add(this.#factKey(atom));
+      if (isOperator(formula, 'equal')) this.assignment.equate(formula.args);
       this.#mention(formula);
     }
   }

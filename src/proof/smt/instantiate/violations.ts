@@ -5,7 +5,7 @@ import { memoized } from '../../../base/memoized.ts';
 import { sortedBy } from '../../../base/order.ts';
 import type { Formula, Term } from '../formula.ts';
 import { type Environment, keyOf, symbolOf } from './assignment.ts';
-import { applicationsIn, generatorsOf, hasWitnesses } from './generators.ts';
+import { addsFacts, applicationsIn, generatorsOf, hasWitnesses } from './generators.ts';
 import { type Axiom, bodyOf, type Instance, type Instances } from './instances.ts';
 import { isUniversal } from './normal-form.ts';
 import type { Structure } from './structure.ts';
@@ -94,6 +94,7 @@ export class Violations {
     const found: Violation[] = [];
     const test = (environment: Environment): false => {
       if (structure.holds(bodyOf(axiom), environment)) return false;
+      if (structure.assignment.hasAlias(environment)) return false;
       const terms = new Map<string, Term>();
       for (const [name, bound] of environment) if (bound !== null) terms.set(name, bound.term);
       const key = [...terms.values()].map(keyOf).join();
@@ -101,10 +102,9 @@ export class Violations {
       const depths = [...terms.values()].map((term) => this.#instances.depthOf(term));
       const depth = 1 + Math.max(0, ...depths);
       const delay = axiom.isDeferred && this.#defers ? deferralCost : 0;
-      const cost =
-        costOf(axiom, terms, depth) +
-        delay +
-        Math.floor((this.#uses.get(formula) ?? 0) / usesPerCost);
+      const wear = Math.floor((this.#uses.get(formula) ?? 0) / usesPerCost);
+      // A constraint can only make the structure smaller.
+      const cost = addsFacts(formula) ? costOf(axiom, terms, depth) + delay + wear : -1;
       found.push({ axiom, environment: new Map(environment), terms, key, depth, cost });
       return false;
     };
