@@ -3,7 +3,7 @@
  * `std/transfer.ir`, `std/moved-sessions.ir` and `std/inspection.ir`.
  */
 
-import { defined } from '../../base/assert.ts';
+import { at, defined } from '../../base/assert.ts';
 import { groupBy } from '../../base/collections.ts';
 import {
   type BucketRange,
@@ -124,10 +124,10 @@ export class Buckets {
       sampled: this.#addRelation('sampled', [...integers('b'), key]),
     };
     this.#closing = options.movesAsWhole
-      ? addClosing(expansion, this.#role, this.#handover, inner)
+      ? expansion.trusted('closing', () => addClosing(expansion, this.#role, this.#handover, inner))
       : null;
-    this.#sendOnlyAsOwner(ownClauses);
-    this.#addGate();
+    expansion.trusted('sends on state', () => this.#sendOnlyAsOwner(ownClauses));
+    this.#recordGate(this.#addGate());
     const own = this.#ownTables();
     const ofSessions = sessions === null ? [] : this.#sessionTables(sessions);
     this.#tables = [...own, ...ofSessions];
@@ -229,12 +229,17 @@ export class Buckets {
 
   /** Returns the key over the names of the columns, or undefined if no input can affect the facts. */
   #keyOf({ name, columns }: Declared): readonly Expression[] | undefined {
-    const { expiries, spent, standIns } = this.#expansion;
     const { keys } = this.#options;
     if (keys === null) return [];
-    const timed = expiries.get(name) ?? spent.get(name)?.relation ?? name;
-    const terms = new Map(Object.entries(keys)).get(standIns.get(timed) ?? timed);
+    const terms = new Map(Object.entries(keys)).get(this.#keyedAs(name));
     return terms?.map((term) => keyExpression(term, namesOf(columns)));
+  }
+
+  /** Returns the written name whose key a relation or channel has. */
+  #keyedAs(name: string): string {
+    const { expiries, spent, standIns } = this.#expansion;
+    const timed = expiries.get(name) ?? spent.get(name)?.relation ?? name;
+    return standIns.get(timed) ?? timed;
   }
 
   #bucketOf(declared: Declared): Expression {
@@ -285,11 +290,12 @@ export class Buckets {
   }
 
   /** Hides the commands of other groups' buckets from the role, and redirects their clients. */
-  #addGate(): void {
+  #addGate(): readonly string[] {
     const expansion = this.#expansion;
     const foreign = this.#handover('foreign');
     const { sampling, sampled } = this.#sampler;
-    gateInputs(expansion, this.#role, namesOf(this.#inputs), { faulty: foreign, error: '' });
+    const gate = { faulty: foreign, error: '' };
+    const admitted = gateInputs(expansion, this.#role, namesOf(this.#inputs), gate);
     for (const input of this.#inputs) {
       const { name, columns, from } = input;
       const args = variables(namesOf(columns));
@@ -307,6 +313,17 @@ export class Buckets {
       }
       expansion.addClauses(this.#role, clauses, name);
     }
+    return admitted;
+  }
+
+  #recordGate(admitted: readonly string[]): void {
+    const { lo, hi } = this.#options;
+    const inputs = this.#inputs.map(({ name, from }, index) => {
+      return { channel: name, admitted: at(admitted, index), moved: this.#redirects.get(from) };
+    });
+    const names = namesOf([...this.#inputs, ...this.#expansion.role(this.#role).relations]);
+    const keyedAs = new Map(names.map((name) => [name, this.#keyedAs(name)]));
+    this.#expansion.layers.push({ kind: 'gate', lo, hi, inputs, ...this.#sampler, keyedAs });
   }
 
   /** A client may repeat a strict request only if it gets that very one back, so it waits for each. */
@@ -431,7 +448,7 @@ export class Buckets {
     const carries = (clause: Clause): boolean =>
       clause.kind === 'next' && clause.head.relation === row.name && !isEventClause(clause, events);
     for (const clause of expansion.role(this.#role).clauses.filter(carries)) {
-      separateAggregates(expansion, this.#role, clause);
+      expansion.trusted('aggregates', () => separateAggregates(expansion, this.#role, clause));
     }
     const guarded = (clause: Clause): Clause => {
       const guard = lacks(removes, keyIn(row, plainArguments(clause.head)));

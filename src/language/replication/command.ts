@@ -8,8 +8,7 @@
 
 import { at } from '../../base/assert.ts';
 import { isOperator } from '../ir/buckets.ts';
-import { binary, call, is } from '../ir/build.ts';
-import type { Literal } from '../ir/clause.ts';
+import { binary, call } from '../ir/build.ts';
 import { type Expression, int } from '../ir/expression.ts';
 import { LIST } from '../ir/notation.ts';
 import type { Channel } from '../ir/program.ts';
@@ -25,7 +24,7 @@ export interface CommandLayout {
   readonly unpack: (
     channel: number,
     command: Expression,
-  ) => { readonly test: Literal; readonly columns: readonly Expression[] };
+  ) => { readonly test: Expression; readonly columns: readonly Expression[] };
 }
 
 /** The operator's commands are wide and rare. They share one field, so that the others stay short. */
@@ -92,7 +91,7 @@ function flatLayout(channels: readonly Channel[]): CommandLayout {
       const columns = at(variants, channel).columns.map((each) =>
         each.isWrapped ? call('single', item(each.item)) : item(each.item),
       );
-      return { test: is(binary(item(0), '==', int(channel))), columns };
+      return { test: binary(item(0), '==', int(channel)), columns };
     },
   };
 }

@@ -11,7 +11,7 @@ import type { Span } from '../../base/source.ts';
 import type { MovableRole } from '../ir/buckets.ts';
 import { type Design, designOf } from '../ir/design.ts';
 import { withoutCapture } from '../ir/names.ts';
-import type { Program, Role } from '../ir/program.ts';
+import type { Display, Program, Role } from '../ir/program.ts';
 import { onceChannels } from '../ir/schema.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
 import { lowerDefaults, splitSums } from './aggregates.ts';
@@ -19,6 +19,7 @@ import { type Bucketing, Buckets, type bucketTemplates } from './buckets.ts';
 import type { Family, PartitionedRole, ServiceParts } from './design.ts';
 import { declaredNames, Expansion, type Module } from './expansion.ts';
 import { inGroups, inPartitions } from './groups.ts';
+import type { Layer } from './layers.ts';
 import { addRejection, addSpecificationGate, canFaultInHost } from './limits.ts';
 import { addLoopback } from './loopback.ts';
 import { addSessions } from './once.ts';
@@ -116,21 +117,28 @@ export function expand(
         { ...bucketing, program: written, written: role, template, state, sessions, hasGroups },
       ];
     });
-  for (const { name } of replicated) lowerDefaults(expansion, name);
-  for (const { name } of replicated) expansion.program = asOneMember(expansion.program, name);
+  expansion.trusted('aggregates', () => {
+    for (const { name } of replicated) lowerDefaults(expansion, name);
+  });
+  expansion.trusted('one member', () => {
+    for (const { name } of replicated) expansion.program = asOneMember(expansion.program, name);
+  });
   for (const role of replicated) {
     const { name } = role;
-    withoutDisk(expansion, name);
-    splitSums(expansion, name);
+    expansion.trusted('stable reads', () => withoutDisk(expansion, name));
+    expansion.trusted('aggregates', () => splitSums(expansion, name));
     const needsHost = canFaultInHost(expansion.program, expansion.role(name));
     const needsUndo = canFaultLate(expansion.program, expansion.role(name));
     const isPaced = needsUndo || !settlesAtOnce(expansion.program, expansion.role(name));
     const error = errorOf(role);
-    if (needsUndo) addUndo(expansion, name, template('undo'), error);
-    else addTrial(expansion, name, error);
-    const rejects = needsHost ? addRejection(expansion, name, error) : null;
-    addLoopback(expansion, name, template('loopback'));
-    timersAsDelays(expansion, name);
+    if (needsUndo)
+      expansion.trusted('undo', () => addUndo(expansion, name, template('undo'), error));
+    else expansion.trusted('trial', () => addTrial(expansion, name, error));
+    const rejects = needsHost
+      ? expansion.trusted('rejection', () => addRejection(expansion, name, error))
+      : null;
+    expansion.trusted('loopback', () => addLoopback(expansion, name, template('loopback')));
+    expansion.trusted('delays', () => timersAsDelays(expansion, name));
     // From here on, `durable` marks the replicated state. The templates mark theirs likewise.
     expansion.change(name, (old) => ({
       relations: old.relations.map((each) => ({ ...each, durable: isCarried(old, each.name) })),
@@ -141,10 +149,11 @@ export function expand(
     const state = namesOf(expansion.role(name).relations.filter(({ durable }) => durable));
     const bucketing = buckets?.get(name);
     const isMovable = bucketing !== undefined;
+    expansion.layers.push({ kind: 'state', isMovable });
     const sessions = withSessions.includes(role)
       ? addSessions(expansion, name, template('sessions'), { ...options, isMovable })
       : null;
-    delaysAsInputs(expansion, name, template('delays'));
+    expansion.trusted('delays', () => delaysAsInputs(expansion, name, template('delays')));
     const log = defined(library.logs.get(role.log ?? ''), 'the checker has resolved the log');
     const reserved = declaredNames(log.program);
     const movable =
@@ -166,7 +175,9 @@ export function expand(
     if (movable !== undefined) expansion.movable.push(movable.inspect(replica));
   }
   // These come last, so that the logs have the same names as in the original.
-  for (const options of members) addMemberBuckets(expansion, options, template('delays'));
+  expansion.trusted('moves without a log', () => {
+    for (const options of members) addMemberBuckets(expansion, options, template('delays'));
+  });
   for (const family of expansion.families) {
     expansion.program = inGroups(expansion, family, keysOf(family.role));
   }
@@ -201,6 +212,14 @@ function startExpansion(written: Program, { logs, templates }: Library): Expansi
   return expansion;
 }
 
+/** The layers are kept beside the program, because that is copied to other threads. */
+const layersByDisplay = new WeakMap<Display, readonly Layer[]>();
+
+/** Returns the steps by which `expand` has made a program. There are none for any other program. */
+export function layersOf({ display }: Program): readonly Layer[] {
+  return (display && layersByDisplay.get(display)) ?? [];
+}
+
 /** Simplifies the program, and numbers its clauses. */
 export function finishExpansion(expansion: Expansion): Expanded {
   const { spans, standIns, tolerated, addressed, carriers, services } = expansion;
@@ -214,6 +233,7 @@ export function finishExpansion(expansion: Expansion): Expanded {
     sessions,
     templateParameters,
   };
+  layersByDisplay.set(display, expansion.layers);
   const simplified: Program = { ...withoutCapture(simplify(expansion)), display };
   return {
     ...numbered(simplified, spans),

@@ -14,6 +14,7 @@ import type { Display, Program, Role } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import type { Column, Type } from '../ir/type.ts';
 import type { Family, PartitionedRole, ServiceParts } from './design.ts';
+import type { Layer, TrustedLayer } from './layers.ts';
 import {
   type ClauseMap,
   mapClause,
@@ -84,6 +85,7 @@ export class Expansion {
   readonly families: Family[] = [];
   readonly partitioned: PartitionedRole[] = [];
   readonly faultTests: FaultTest[] = [];
+  readonly layers: Layer[] = [];
   readonly #taken: Set<string>;
   readonly #parameters: ReadonlySet<string>;
   #instances = 0;
@@ -101,6 +103,15 @@ export class Expansion {
 
   change(role: string, change: (role: Role) => Partial<Role>): void {
     this.program = changeRole(this.program, role, (old) => ({ ...old, ...change(old) }));
+  }
+
+  /** Runs a step that the checker cannot rebuild, and records it as one layer. */
+  trusted<T>(name: TrustedLayer, step: () => T): T {
+    const [before, recorded] = [this.program, this.layers.length];
+    const result = step();
+    this.layers.length = recorded;
+    this.layers.push({ kind: 'trusted', name, before, after: this.program });
+    return result;
   }
 
   /** Adds generated clauses. They get the id of `origin`, a role, channel or clause, and so its span. */
@@ -189,6 +200,12 @@ export class Expansion {
     const channels = generic.channels.filter(isNew);
     const renamed = renameModule({ ...generic, parameters, roles, channels }, renaming);
     this.#merge(this.#withSpans(renamed, module));
+    const tables = Object.values(rows).flatMap((schemas) =>
+      schemas.map(
+        ({ name, key, table }, index) => [name, { number: table ?? index, key }] as const,
+      ),
+    );
+    this.layers.push({ kind: 'instance', names, constants, types, tables: new Map(tables) });
     return renaming.name;
   }
 

@@ -22,6 +22,7 @@ import type { Expansion } from './expansion.ts';
 export function inGroups(expansion: Expansion, family: Family, keys: Keys): Program {
   const { program, added } = expansion;
   const { roles, groups } = family;
+  expansion.layers.push({ kind: 'division', count: groups });
   const routed = (channel: Channel): Channel => {
     if (!roles.includes(channel.to) || roles.includes(channel.from)) return channel;
     const key = routeOf(channel, keys);
@@ -47,6 +48,7 @@ export function inPartitions(expansion: Expansion, role: string, keys: Keys): vo
   const parts = expansion.addParameter(camelCase(role, 'partitions'), 2);
   expansion.change(role, () => ({ parts: { kind: 'parameter', name: parts } }));
   expansion.partitioned.push({ role, parts });
+  expansion.layers.push({ kind: 'division', count: parts });
   const { program } = expansion;
   const routed = (channel: Channel): Channel => {
     const key = routeOf(channel, keys);

@@ -80,7 +80,9 @@ export function addSessions(
   const awaited = requests.flatMap((each) => repliesTo(expansion.program, each));
   const idColumns = new Map(awaited.map(({ channel, id }) => [channel, id]));
   for (const [channel, id] of idColumns) {
-    const columns = boxLattices(expansion, role, channel);
+    const columns = expansion.trusted('lattices in replies', () =>
+      boxLattices(expansion, role, channel),
+    );
     replies.set(channel.name, { name: channel.name, columns, key: [id] });
   }
   // A rejection is stored like a reply, so that a retry gets the same answer.
@@ -135,7 +137,9 @@ export function addSessions(
       before.has(each) ? each : { ...each, durable: each.durable && isDurable },
     ),
   }));
-  for (const channel of idColumns.keys()) unboxLattices(expansion, role, channel);
+  expansion.trusted('lattices in replies', () => {
+    for (const channel of idColumns.keys()) unboxLattices(expansion, role, channel);
+  });
   expansion.sessions.push({
     fresh: instance('fresh'),
     replies: [...replies.values()].map((each) => [instance(copyName('replied', each)), each.name]),

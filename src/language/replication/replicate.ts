@@ -16,7 +16,8 @@ import { mapClauses } from '../ir/edit.ts';
 import { eventRelations } from '../ir/events.ts';
 import { int, variable, WILDCARD } from '../ir/expression.ts';
 import { variablesOfClause } from '../ir/names.ts';
-import type { Channel, Program } from '../ir/program.ts';
+import { keyColumn } from '../ir/partition-key.ts';
+import type { Channel, Program, Role } from '../ir/program.ts';
 import { faultChannelName, rejectionNames } from '../ir/rejection.ts';
 import { inboundChannels, outboundChannels, roleNamed } from '../ir/schema.ts';
 import { hasLattice, STRING } from '../ir/type.ts';
@@ -25,6 +26,7 @@ import { addBatchedLog } from './batch.ts';
 import { trackChanges } from './changes.ts';
 import { type CommandLayout, commandLayout } from './command.ts';
 import type { Expansion, Module } from './expansion.ts';
+import type { Notes } from './layers.ts';
 import type { Sessions } from './once.ts';
 import { addDirectLog, type CommandLog, type Log } from './ports.ts';
 import { copyName, namesOf, type Row } from './rows.ts';
@@ -64,7 +66,7 @@ export interface Replica {
 
 /** Replicates a role that has no timers or delays, and whose durable relations are its state. */
 export function addReplica(expansion: Expansion, role: string, options: ReplicaOptions): Replica {
-  const { log, template, batching, isQualified, sessions, rejects, index } = options;
+  const { log, template, audit, batching, isQualified, sessions, rejects, index } = options;
   // The host can tell which command has faulted only if each one starts in a tick with input.
   const host = defined(roleNamed(log.program, log.host), 'a log has a host');
   const deliversEvents = batching !== null || eventRelations(log.program, host).has('deliver');
@@ -73,7 +75,7 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
   const hint = (name: string): string => hostNames.get(name) ?? name;
   const inputs = inboundChannels(expansion.program, role);
   const layout = commandLayout(inputs);
-  const chain = addChain(expansion, role);
+  const chain = expansion.trusted('audit', () => addChain(expansion, role));
   const state = expansion
     .role(role)
     .relations.filter(({ durable }) => durable)
@@ -90,6 +92,14 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     if (!isOperator(channel.from)) expansion.aliases.add(relation);
     return { channel, relation };
   });
+  const command = variable('x');
+  const encodings = commands.map(({ channel, relation }, tag) => ({
+    channel: channel.name,
+    relation,
+    command: layout.pack(tag, [...channel.columns.keys()].map(keyColumn)),
+    ...layout.unpack(tag, command),
+  }));
+  expansion.layers.push({ kind: 'commands', encodings });
 
   const ordering = { log, layout, inputs, isQualified, hasGroups: options.hasGroups };
   const names = { commands: commands.map(({ relation }) => relation), state: namesOf(state) };
@@ -126,29 +136,35 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
   noteCarriers(expansion, layout);
   // A session and its stored replies change together, so a command notes its client only once.
   const portOf = (port: string, row: Row): string => replica(copyName(port, row));
+  const untracked = expansion.role(role);
+  const owners = new Map<string, string>();
   let trackedSessions: Row | undefined;
   for (const row of rows) {
     const owner = sessions?.stored.includes(row.name) ? (trackedSessions ?? row) : row;
     const changed = portOf('changed', owner);
     if (!trackChanges(expansion, unreplicated, { row, events, changed })) continue;
+    owners.set(row.name, owner.name);
     if (row.name === sessions?.table) trackedSessions = row;
     if (owner !== row) expansion.readInstead(role, portOf('saving', row), portOf('saving', owner));
   }
+  const noted = [...owners.values()].map((name) => replica(copyName('changed', { name })));
+  recordNotes(expansion, untracked, owners, noted);
 
-  const command = variable('x');
-  for (const [tag, { channel, relation }] of commands.entries()) {
-    const { test, columns } = layout.unpack(tag, command);
+  for (const { channel, relation, test, columns } of encodings) {
     const executes = holds(replica('execute'), [command, WILDCARD]);
-    expansion.addClauses(role, [now(relation, columns, [executes, test])], channel.name);
+    expansion.addClauses(role, [now(relation, columns, [executes, is(test)])], channel);
   }
   const fenced =
-    options.audit && chain && addAudit(expansion, role, options.audit, { replica, chain, outputs });
+    audit &&
+    chain &&
+    expansion.trusted('audit', () => addAudit(expansion, role, audit, { replica, chain, outputs }));
+  expansion.layers.push({ kind: 'redirect', role });
   expansion.program = redirected(expansion.program, inputs, group);
   // Messages with a lattice column would merge into one command if they shared a tick.
   if (inputs.some(({ columns }) => hasLattice(columns))) {
     expansion.change(group.front, () => ({ sequential: true }));
   }
-  reportFaults(expansion, role);
+  expansion.trusted('fault reports', () => reportFaults(expansion, role));
   const own = { execute: replica('execute'), next: replica('next'), filled: replica('filled') };
   expansion.replicas.push({
     role,
@@ -162,6 +178,22 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
   }
   const ofLog = { entry: group.log.entry, leader: group.log.name('leader') };
   return { ports: { ...own, ...ofLog, ...(fenced && { fenced }) } };
+}
+
+/** Records what the role has gained for the relations `changed` since it was `untracked`. */
+function recordNotes(
+  expansion: Expansion,
+  untracked: Role,
+  owners: Notes['owners'],
+  changed: readonly string[],
+): void {
+  const role = expansion.role(untracked.name);
+  const old = new Set(untracked.clauses);
+  const clauses = role.clauses.filter(
+    (each) => changed.includes(each.head.relation) && !old.has(each),
+  );
+  const initial = role.initial.slice(untracked.initial.length);
+  expansion.layers.push({ kind: 'notes', owners, clauses, initial });
 }
 
 /** Records the channels and relations that hold commands, so that reports print them as messages. */

@@ -162,7 +162,9 @@ export function renameExpression(of: Expression, renaming: Renaming): Expression
   });
 }
 
-export function renameType(type: Type, renaming: Renaming): Type {
+type TypeRenaming = Pick<Renaming, 'name' | 'types'>;
+
+export function renameType(type: Type, renaming: TypeRenaming): Type {
   switch (type.kind) {
     case 'id':
       return { ...type, role: renaming.name(type.role) };
@@ -181,7 +183,7 @@ export function renameType(type: Type, renaming: Renaming): Type {
   }
 }
 
-function renameLattice(lattice: Lattice, renaming: Renaming): Lattice {
+function renameLattice(lattice: Lattice, renaming: TypeRenaming): Lattice {
   const type = (of: Type): Type => renameType(of, renaming);
   switch (lattice.kind) {
     case 'or':

@@ -76,19 +76,21 @@ interface Gate {
   readonly trial?: readonly Clause[];
 }
 
-/** Makes the role read the inputs only in ticks in which the gate is open. */
+/** Makes the role read the inputs only while the gate is open. Returns the relation for each. */
 export function gateInputs(
   expansion: Expansion,
   role: string,
   inputs: readonly string[],
   { faulty, error, trial = [] }: Gate,
-): void {
+): readonly string[] {
   const gates: Clause[] = [];
+  const relations: string[] = [];
   for (const input of inputs) {
     const channel = channelNamed(expansion.program, input);
     const columns = channel?.columns ?? [];
     const args = variables(namesOf(columns));
     const admitted = expansion.addStandIn(role, 'safe', input, columns);
+    relations.push(admitted);
     expansion.readInstead(role, input, admitted);
     gates.push(now(admitted, args, [holds(input, args), lacks(faulty, [])]));
     if (channel?.flags.once !== true) continue;
@@ -96,6 +98,7 @@ export function gateInputs(
   }
   expansion.change(role, ({ clauses }) => ({ clauses: [...clauses, ...trial] }));
   expansion.addClauses(role, gates);
+  return relations;
 }
 
 /** Builds the literal that matches any `once` request, and binds its client `c` and its `id`. */
