@@ -143,6 +143,15 @@ function claimPacking(proof: Proof, tick: Tick, service: ServiceParts): void {
     some([commandSort], (x) =>
       and([tick.facts(command)([at(fact, 0), ...x]), has(at(fact, 1), at(x, 0))]),
     );
+  const extendsOpen = (fact: Fact): Formula => {
+    const isOpen = (rest: Fact): Formula => tick.facts(open)([at(fact, 0), ...rest]);
+    const isKept = (batch: Term): Formula =>
+      all([commandSort], (x) => implies(has(batch, at(x, 0)), has(at(fact, 1), at(x, 0))));
+    return implies(
+      some([packedSort, intSort], isOpen),
+      some([packedSort, intSort], (rest) => and([isOpen(rest), isKept(at(rest, 0))])),
+    );
+  };
   const staysOrLeaves = (fact: Fact): Formula =>
     or([union(tick.derivations('next', open))(fact), tick.facts(name('closed'))(fact.slice(0, 2))]);
   const countsReads = (fact: Fact): Formula => {
@@ -163,6 +172,7 @@ function claimPacking(proof: Proof, tick: Tick, service: ServiceParts): void {
       goal: everyMessage(tick, name('submit'), countsReads),
     },
     { title: 'a batch that grows has the new command', goal: everyGrown(hasCommand) },
+    { title: 'a batch that grows keeps its earlier commands', goal: everyGrown(extendsOpen) },
   ]);
   const fits = {
     text: 'a batch is within the limit on the size of a message',
@@ -185,16 +195,23 @@ function contentsOf(tick: Tick, relation: string, fact: Fact, index: number): Fa
 
 /** The entry role passes the packed commands and their number of reads on unchanged. */
 function claimProposing(proof: Proof, tick: Tick, { name }: ServiceParts): void {
-  const [submit, stamped] = [name('submit'), name('stamped')];
+  const [submit, stamped, propose] = [name('submit'), name('stamped'), name('propose')];
   const wasSubmitted = (contents: Fact): Formula =>
     some(tick.sorts(submit), (fact) =>
       and([tick.facts(submit)(fact), smt.equalAll(fact.slice(3), contents)]),
     );
-  proof.claim({
-    lemma: 'proposing',
-    title: 'the log gets the packed commands that were submitted',
-    goal: everyMessage(tick, stamped, (fact) => wasSubmitted(contentsOf(tick, stamped, fact, 0))),
-  });
+  const proposed = () => union(tick.derivations('now', propose));
+  const title = 'the log gets the packed commands that were submitted';
+  proof.claimAll({ lemma: 'proposing', title }, [
+    {
+      title: 'a stamped batch has the packed commands that were submitted',
+      goal: everyMessage(tick, stamped, (fact) => wasSubmitted(contentsOf(tick, stamped, fact, 0))),
+    },
+    {
+      title: 'only stamped batches are proposed',
+      goal: everyFact(tick, propose, proposed, tick.facts(stamped)),
+    },
+  ]);
 }
 
 /**
