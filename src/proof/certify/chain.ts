@@ -16,11 +16,13 @@ import type {
   TraceStep,
   UncheckedPlan,
 } from '../../language/plan/document.ts';
+import { layersOf } from '../../language/replication/expand.ts';
 import { type Checked, loadProgram } from '../../language/syntax/load.ts';
 import type { Solver } from '../smt/solver.ts';
 import { withInheritedDependencies } from './dependencies.ts';
 import { certifyDesign } from './design.ts';
-import { type StepCertificate, withoutChecks } from './proof.ts';
+import { checkInstances } from './instance/check.ts';
+import { type Instances, type StepCertificate, withoutChecks } from './proof.ts';
 import { certifyStep } from './step.ts';
 import { parseWitness, type Witness } from './witness.ts';
 
@@ -104,15 +106,27 @@ export async function certifyLink(
   if (isAborted()) return withoutChecks('uncertified', interrupted);
   try {
     const design = designIn(witness);
-    const found = await (design !== null && original !== undefined
+    const loaded = design === null ? instancesAtStart(original, before.value) : null;
+    if (loaded?.kind === 'err') return withoutChecks('failed', loaded.error);
+    const step = await (design !== null && original !== undefined
       ? certifyDesign(original, after.value, design, solver, signal)
       : certifyStep(before.value, after.value, parsed.value, solver, signal));
+    const found = loaded === null ? step : { ...step, instances: loaded.value };
     // The checker cannot tell a query that was cut short from one that has no proof.
     if (found.status !== 'uncertified' || !isAborted()) return found;
     return { ...found, problems: [interrupted] };
   } catch (thrown) {
     return withoutChecks('uncertified', `the checker failed: ${String(thrown)}`);
   }
+}
+
+/** Checks the program before a step, if that is the one that loading has expanded. */
+function instancesAtStart(
+  original: Checked | undefined,
+  before: Program,
+): Result<Instances, string> | null {
+  if (before !== original?.program || before === original.written) return null;
+  return checkInstances(original, before, {}, layersOf(before));
 }
 
 /**

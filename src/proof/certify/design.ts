@@ -1,8 +1,8 @@
 /**
  * The argument for a design (docs/explanations/arguments.md#designs): the plan refines the program
- * without replication. The text after the step must be the expansion of the design. Z3 then proves
- * that the sequential role can be partitioned by the keys, and `batching.ts` and `buckets.ts` prove the
- * generated clauses and routes.
+ * without replication. The text after the step must be the expansion of the design, and consist of
+ * instances of the templates (`instance/check.ts`). Z3 then proves that the sequential role can be
+ * partitioned by the keys, and `batching.ts` and `buckets.ts` prove the generated clauses and routes.
  */
 
 import { asSequential, type Design, designOf, routeOf } from '../../language/ir/design.ts';
@@ -12,6 +12,7 @@ import type { Keys } from '../../language/ir/partition-key.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { onceChannels } from '../../language/ir/schema.ts';
 import { membersOf } from '../../language/ir/size.ts';
+import { layersOf } from '../../language/replication/expand.ts';
 import {
   type Checked,
   type Designed,
@@ -22,6 +23,7 @@ import { findDifferentPart } from '../../language/syntax/round-trip.ts';
 import type { Solver } from '../smt/solver.ts';
 import { claimBatching } from './batching.ts';
 import { claimBuckets, claimGroups } from './buckets.ts';
+import { checkInstances } from './instance/check.ts';
 import { Proof, type StepCertificate, withoutChecks } from './proof.ts';
 import { claimReadsKeepState } from './reads.ts';
 import { certifyGroups } from './step.ts';
@@ -39,6 +41,8 @@ export async function certifyDesign(
   if (designed.kind === 'err') return withoutChecks('failed', designed.error);
   const problem = findDifference(designed.value, after);
   if (problem !== null) return withoutChecks('failed', problem);
+  const instances = checkInstances(original, after, design, layersOf(designed.value.program));
+  if (instances.kind === 'err') return withoutChecks('failed', instances.error);
   const proof = new Proof();
   const others: Promise<StepCertificate>[] = [];
   const { services, families, partitioned, movable } = designed.value;
@@ -68,7 +72,8 @@ export async function certifyDesign(
     const argument = { keys, ...(holders && { requests: { holders, filter: null } }) };
     others.push(certifyKeys(original.written, role, argument, solver, signal));
   }
-  return combined(await Promise.all([proof.discharge('design', solver, signal), ...others]));
+  const results = await Promise.all([proof.discharge('design', solver, signal), ...others]);
+  return { ...combined(results), instances: instances.value };
 }
 
 /** Says how a program differs from the expansion, apart from its numbers of batchers and groups. */

@@ -36,6 +36,17 @@ export interface StepCertificate {
   readonly problems: readonly string[];
   /** The title of the first claim that fails the step, or else of the first that is left open. */
   readonly unproved?: string;
+  /** Present if the step's text, or the text that it starts from, was shown to be an expansion. */
+  readonly instances?: Instances;
+}
+
+/** What the text of an expansion consists of, apart from the user's own roles. */
+export interface Instances {
+  /** The files of `protocols/std`, and the logs, whose instances were checked. */
+  readonly templates: readonly string[];
+  readonly logs: readonly string[];
+  /** The layers that changed the program, and whose changes were taken from the expander unchecked. */
+  readonly trusted: readonly string[];
 }
 
 /** Returns the certificate of a step that failed before the solver was asked. */

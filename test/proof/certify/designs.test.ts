@@ -33,9 +33,13 @@ function certify(original: Checked, by = design, change = (program: Program) => 
 for (const log of ['paxos', 'raft', 'vr']) {
   test(`batches and groups over ${log} are certified`, soakUnless(log === 'paxos'), async () => {
     const original = loadService('accounts', `replicate all by ${log} tolerating 1`);
-    const { status, problems, checks, assumptions } = await certify(original);
+    const { status, problems, checks, assumptions, instances } = await certify(original);
     expect({ status, problems }).toEqual({ status: 'certified', problems: [] });
     expect(checks.length).toBeGreaterThan(5);
+    expect(instances).toMatchObject({
+      logs: [log],
+      templates: expect.arrayContaining(['batched', 'replica']),
+    });
     expect(assumptions).toContainEqual(expect.stringContaining('an abandoned request'));
   });
 }
@@ -99,6 +103,11 @@ const mutants: Readonly<Record<string, readonly [from: string, to: string]>> = {
     'skip(p) :- origin(s, p), vacant(_)',
   ],
   'a growing batch drops the new command': ['grown(q, concat(b, p),', 'grown(q, b,'],
+  'a growing batch drops its earlier commands': ['grown(q, concat(b, p),', 'grown(q, p,'],
+  'the entry proposes another batch': [
+    'propose(x) :- stamped(x)',
+    'propose(Batch {queue: 0, sender: 0, probe: 0, leader: 0, commands: x.commands, reads: 1}) :- stamped(x)',
+  ],
   'a command joins the batch of another queue': [
     'piece(q, p), open(q, b, n)',
     'piece(q, p), open(_, b, n)',
