@@ -1,6 +1,7 @@
 /** Certificates for `batch/commands` and `partition/groups`, and the mutants that they refuse. */
 
 import { afterAll, expect, test } from 'vitest';
+import { at } from '../../../src/base/assert.ts';
 import { withParameters } from '../../../src/language/ir/constant.ts';
 import type { Design } from '../../../src/language/ir/design.ts';
 import type { Keys } from '../../../src/language/ir/partition-key.ts';
@@ -8,6 +9,7 @@ import { printProgram } from '../../../src/language/ir/print/program.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
 import { channelNamed } from '../../../src/language/ir/schema.ts';
 import type { Checked } from '../../../src/language/syntax/load.ts';
+import { certifyLink, linksOf } from '../../../src/proof/certify/chain.ts';
 import { certifyDesign } from '../../../src/proof/certify/design.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { programOf } from '../../support/protocols.ts';
@@ -53,6 +55,21 @@ test('groups without batches have no batchers, and are certified', soak, async (
   const { status, assumptions } = await certify(original, plain);
   expect(status).toBe('certified');
   expect(assumptions).toContainEqual(expect.stringContaining('to the group of its key'));
+});
+
+test('a plan without a design is checked against the templates too', async () => {
+  const certifyLoaded = ({ source, program }: Checked) => {
+    const original = { name: 'store', text: source.text, parameters: {} };
+    const links = linksOf({ program: original, trace: [], ir: printProgram(program) });
+    return certifyLink(at(links, 0), solver);
+  };
+  expect(await certifyLoaded(loadService('store'))).toMatchObject({
+    status: 'certified',
+    instances: { templates: ['sessions', 'replica'], logs: ['paxos'] },
+  });
+  const read = withTemplateChange('sessions', 'durable relation session(', 'relation session(');
+  const { problems } = await certifyLoaded(loadService('store', undefined, read));
+  expect(problems.join()).toContain('its facts are not saved');
 });
 
 test('a text that differs from the expansion fails', async () => {

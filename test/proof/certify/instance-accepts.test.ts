@@ -1,4 +1,6 @@
-/** The check of instances accepts every expansion, because a false refusal would cost a user a plan. */
+/**
+ * The check of instances accepts every expansion, because a false refusal would cost a user a plan.
+ */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -39,7 +41,10 @@ function keysOf(written: Program, role: string): Keys | null {
   );
 }
 
-/** Lists direct, batched, marked and grouped designs. The check does not ask whether their keys are right. */
+/**
+ * Lists direct, batched, marked and grouped designs. The check does not ask whether their keys are
+ * right.
+ */
 function designsOf(written: Program): readonly Design[] {
   const shapes = servicesOf(written).map(({ name }): readonly ServiceDesign[] => {
     const keys = keysOf(written, name);
