@@ -9,7 +9,9 @@ import type { Expression } from '../ir/expression.ts';
 import type { InitialFact, Program } from '../ir/program.ts';
 import type { Type } from '../ir/type.ts';
 
-/** The steps that the checker cannot rebuild. A certificate names those that changed the program. */
+/**
+ * The steps that the checker cannot rebuild. A certificate names those that changed the program.
+ */
 export type TrustedLayer =
   | 'aggregates'
   | 'audit'
@@ -26,7 +28,9 @@ export type TrustedLayer =
   | 'trial'
   | 'undo';
 
-/** An input of a movable role. The role reads `admitted` instead, and `moved` redirects its sender. */
+/**
+ * An input of a movable role. The role reads `admitted` instead, and `moved` redirects its sender.
+ */
 export interface GatedInput {
   readonly channel: string;
   readonly admitted: string;
@@ -79,7 +83,9 @@ export interface Layers {
   readonly notes: Notes;
   /** The inputs of the role end at the front of its log. */
   readonly redirect: { readonly role: string };
-  /** The role is divided by key. `count` is the parameter for the number of groups or partitions. */
+  /**
+   * The role is divided by key. `count` is the parameter for the number of groups or partitions.
+   */
   readonly division: { readonly count: string };
 }
 

@@ -1,4 +1,7 @@
-/** The program that the checker builds from the written one, and the witness that supplies its names. */
+/**
+ * The program that the checker builds from the written one, and the witness that supplies its
+ * names.
+ */
 
 import { isBuiltin } from '../../../language/ir/builtins.ts';
 import { type Clause, namesReadBy } from '../../../language/ir/clause.ts';
@@ -31,7 +34,9 @@ export class Assembly {
   readonly written: Program;
   readonly library: Library;
   readonly emitted: Program;
-  /** The templates and logs that have an instance so far, and the layers that were taken on trust. */
+  /**
+   * The templates and logs that have an instance so far, and the layers that were taken on trust.
+   */
   readonly templates: Set<string> = new Set();
   readonly logs: Set<string> = new Set();
   readonly trusted: Set<TrustedLayer | 'lattices in state'> = new Set();

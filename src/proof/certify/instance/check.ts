@@ -3,7 +3,8 @@
  * (docs/explanations/arguments.md#instances).
  *
  * The checker builds that program itself, and compares. The expander's witness supplies names, and
- * the choices that are checked here. A wrong witness can only fail the check, or add a trusted layer.
+ * the choices that are checked here. A wrong witness can only fail the check, or add a trusted
+ * layer.
  */
 
 import { InvariantError } from '../../../base/assert.ts';
@@ -20,7 +21,10 @@ import { addGroups, addPartitions } from './routing.ts';
 import { addSessions } from './sessions.ts';
 import { compareWithEmitted } from './simplify.ts';
 
-/** Returns what the text consists of, or why it is no instance. `witness` is `layersOf` the expansion. */
+/**
+ * Returns what the text consists of, or why it is no instance. `witness` is `layersOf` the
+ * expansion.
+ */
 export function checkInstances(
   original: Pick<Checked, 'written' | 'library'>,
   emitted: Program,

@@ -1,4 +1,6 @@
-/** Puts `std/handover.ir` in front of a role, which then sees only the commands of its own buckets. */
+/**
+ * Puts `std/handover.ir` in front of a role, which then sees only the commands of its own buckets.
+ */
 
 import { bucketCount, OPERATOR } from '../../../language/ir/buckets.ts';
 import { call, holds, lacks, now, send, unreliable } from '../../../language/ir/build.ts';

@@ -1,4 +1,7 @@
-/** Adds the log of a replicated role, with `std/batched.ir` in front of it if the design has batches. */
+/**
+ * Adds the log of a replicated role, with `std/batched.ir` in front of it if the design has
+ * batches.
+ */
 
 import { unusedName } from '../../../base/unused-name.ts';
 import { binary, call, holds, is, now } from '../../../language/ir/build.ts';

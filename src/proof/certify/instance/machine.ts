@@ -92,7 +92,10 @@ export function checkSettlesAtOnce(machine: Machine): void {
   }
 }
 
-/** Returns `s(x)` for a clause `r(x) .. s(x), !e(..), ..` in which each `e` is an event, or else null. */
+/**
+ * Returns `s(x)` for a clause `r(x) .. s(x), !e(..), ..` in which each `e` is an event, or else
+ * null.
+ */
 export function copiedBy(clause: Clause, events: ReadonlySet<string>): Atom | null {
   const body = clause.body.filter(
     (each) => each.kind !== 'negated' || !events.has(each.atom.relation),

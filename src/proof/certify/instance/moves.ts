@@ -1,4 +1,6 @@
-/** Adds `std/transfer.ir`, `std/moved-sessions.ir` and `std/inspection.ir` to a role with a gate. */
+/**
+ * Adds `std/transfer.ir`, `std/moved-sessions.ir` and `std/inspection.ir` to a role with a gate.
+ */
 
 import { OPERATOR } from '../../../language/ir/buckets.ts';
 import { lacks } from '../../../language/ir/build.ts';
@@ -127,7 +129,10 @@ function moveSessions(
   addTemplate(assembly, 'moved-sessions', witness, { ports, tables: { Reply: sessions.replies } });
 }
 
-/** Ends the facts whose key is in `removes`. An order has a tick of its own, so no other event fires. */
+/**
+ * Ends the facts whose key is in `removes`. An order has a tick of its own, so no other event
+ * fires.
+ */
 function carryUnless(assembly: Assembly, role: string, table: Table, removes: string): void {
   const events = eventRelations(assembly.program, assembly.role(role));
   assembly.change('clause', role, (clause): Clause => {

@@ -1,6 +1,6 @@
 /**
- * Checks the clauses that note changed keys, where they replace the replica's comparison of live and
- * saved rows. Each way in which a key can change must be subsumed by a note.
+ * Checks the clauses that note changed keys, where they replace the replica's comparison of live
+ * and saved rows. Each way in which a key can change must be subsumed by a note.
  */
 
 import { at } from '../../../base/assert.ts';
@@ -60,13 +60,13 @@ export function checkNotes(machine: Machine, noted: readonly Noted[], notes: Not
 }
 
 /**
- * Returns a note for each clause that adds facts to the table, and for each event that stops a frame.
- * A frame is a clause that keeps every fact until an event removes it.
+ * Returns a note for each clause that adds facts to the table, and for each event that stops a
+ * frame. A frame is a clause that keeps every fact until an event removes it.
  */
 function changesOf({ events, clausesOf }: Machine, { table, changed }: Noted) {
   const note = (args: readonly Expression[], body: readonly Literal[]): Clause => {
     const key = keyIn(table, args);
-    // A key that is noted already stays so, because no checkpoint is taken in a tick with a command.
+    // A key that is noted already stays so, because a tick with a command takes no checkpoint.
     return next(changed, key, [...body, lacks(changed, key)]);
   };
   const isFrame = (clause: Clause): boolean =>
@@ -92,7 +92,10 @@ function changesOf({ events, clausesOf }: Machine, { table, changed }: Noted) {
 
 type Substitution = ReadonlyMap<string, string>;
 
-/** Checks for a substitution that maps the head of `general` to that of `special`, and its body into the other's. */
+/**
+ * Checks for a substitution that maps the head of `general` to that of `special`, and its body into
+ * the other's.
+ */
 function subsumes(general: Clause, special: Clause): boolean {
   const mapsFrom = (index: number, known: Substitution | null): boolean => {
     const literal = general.body[index];

@@ -1,4 +1,6 @@
-/** Builds the expressions that select a bucket, a group or a partition from the keys of a design. */
+/**
+ * Builds the expressions that select a bucket, a group or a partition from the keys of a design.
+ */
 
 import { bucketOfKey, groupExpression } from '../../../language/ir/buckets.ts';
 import { routeOf } from '../../../language/ir/design.ts';
@@ -22,7 +24,10 @@ export function bucketOf(
   return bucketOfKey(key, typeOf(key, scope));
 }
 
-/** Makes groups of the `family`, the roles that serve `role`. An input without a key goes to the first. */
+/**
+ * Makes groups of the `family`, the roles that serve `role`. An input without a key goes to the
+ * first.
+ */
 export function addGroups(
   assembly: Assembly,
   role: string,

@@ -20,8 +20,9 @@ export interface Sessions {
 }
 
 /**
- * Makes the role read its requests only through `accepted`, and reply only through `replied`. It takes
- * one input per tick, and a replica executes one command per tick. Returns null if no channel is `once`.
+ * Makes the role read its requests only through `accepted`, and reply only through `replied`. It
+ * takes one input per tick, and a replica executes one command per tick. Returns null if no channel
+ * is `once`.
  */
 export function addSessions(assembly: Assembly, role: string, hasGroups: boolean): Sessions | null {
   const requests = onceChannels(assembly.written, role);

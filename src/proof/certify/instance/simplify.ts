@@ -122,7 +122,9 @@ function isSelection({ kind, head, body: [first, ...tests] }: Clause): boolean {
   return isPlain && first?.kind === 'atom' && tests.every((each) => each.kind === 'condition');
 }
 
-/** Replaces an atom by the body of its definition, if its arguments are distinct variables or `_`. */
+/**
+ * Replaces an atom by the body of its definition, if its arguments are distinct variables or `_`.
+ */
 function unfolded(reader: Clause, definition: Clause): Clause | null {
   const [read] = presentAtoms(reader, definition.head.relation);
   if (read === undefined || defaultAtoms(reader).length > 0) return null;
@@ -144,7 +146,10 @@ function unfolded(reader: Clause, definition: Clause): Clause | null {
   return { ...reader, head, body: [...copy.body, ...body] };
 }
 
-/** Keeps what the user wrote, what clients or the disk see, what the text declares, and all that those read. */
+/**
+ * Keeps what the user wrote, what clients or the disk see, what the text declares, and all that
+ * those read.
+ */
 function withoutUnread(
   assembly: Assembly,
   parts: readonly Part[],

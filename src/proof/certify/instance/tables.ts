@@ -1,7 +1,7 @@
 /**
  * The meaning of a generic template. A generic relation has an implicit column for the table, and a
- * generic clause has one implicit variable for it. A copy fixes the table, and spreads each row over
- * the table's columns.
+ * generic clause has one implicit variable for it. A copy fixes the table, and spreads each row
+ * over the table's columns.
  */
 
 import { at } from '../../../base/assert.ts';
@@ -101,7 +101,9 @@ export function copyColumns(
   return columns.toSpliced(index, 1, ...(holds === 'key' ? keyIn(table, spread) : spread));
 }
 
-/** Translates an expression of a module. The variables `rows` stand for rows of the scope's table. */
+/**
+ * Translates an expression of a module. The variables `rows` stand for rows of the scope's table.
+ */
 export function copyExpression(
   of: Expression,
   scope: Scope,

@@ -24,7 +24,9 @@ import {
   type Table,
 } from './tables.ts';
 
-/** How the checker connects an instance. The witness only names the rest, and numbers the tables. */
+/**
+ * How the checker connects an instance. The witness only names the rest, and numbers the tables.
+ */
 export interface Wiring {
   /** The names that the program has already, by the module's name for them. See `copyName`. */
   readonly ports: Readonly<Record<string, string>>;
