@@ -1,6 +1,7 @@
 /** Certificates for `batch/commands` and `partition/groups`, and the mutants that they refuse. */
 
 import { afterAll, expect, test } from 'vitest';
+import { at } from '../../../src/base/assert.ts';
 import { withParameters } from '../../../src/language/ir/constant.ts';
 import type { Design } from '../../../src/language/ir/design.ts';
 import type { Keys } from '../../../src/language/ir/partition-key.ts';
@@ -8,6 +9,7 @@ import { printProgram } from '../../../src/language/ir/print/program.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
 import { channelNamed } from '../../../src/language/ir/schema.ts';
 import type { Checked } from '../../../src/language/syntax/load.ts';
+import { certifyLink, linksOf } from '../../../src/proof/certify/chain.ts';
 import { certifyDesign } from '../../../src/proof/certify/design.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { programOf } from '../../support/protocols.ts';
@@ -33,9 +35,13 @@ function certify(original: Checked, by = design, change = (program: Program) => 
 for (const log of ['paxos', 'raft', 'vr']) {
   test(`batches and groups over ${log} are certified`, soakUnless(log === 'paxos'), async () => {
     const original = loadService('accounts', `replicate all by ${log} tolerating 1`);
-    const { status, problems, checks, assumptions } = await certify(original);
+    const { status, problems, checks, assumptions, instances } = await certify(original);
     expect({ status, problems }).toEqual({ status: 'certified', problems: [] });
     expect(checks.length).toBeGreaterThan(5);
+    expect(instances).toMatchObject({
+      logs: [log],
+      templates: expect.arrayContaining(['batched', 'replica']),
+    });
     expect(assumptions).toContainEqual(expect.stringContaining('an abandoned request'));
   });
 }
@@ -49,6 +55,21 @@ test('groups without batches have no batchers, and are certified', soak, async (
   const { status, assumptions } = await certify(original, plain);
   expect(status).toBe('certified');
   expect(assumptions).toContainEqual(expect.stringContaining('to the group of its key'));
+});
+
+test('a plan without a design is checked against the templates too', async () => {
+  const certifyLoaded = ({ source, program }: Checked) => {
+    const original = { name: 'store', text: source.text, parameters: {} };
+    const links = linksOf({ program: original, trace: [], ir: printProgram(program) });
+    return certifyLink(at(links, 0), solver);
+  };
+  expect(await certifyLoaded(loadService('store'))).toMatchObject({
+    status: 'certified',
+    instances: { templates: ['sessions', 'replica'], logs: ['paxos'] },
+  });
+  const read = withTemplateChange('sessions', 'durable relation session(', 'relation session(');
+  const { problems } = await certifyLoaded(loadService('store', undefined, read));
+  expect(problems.join()).toContain('its facts are not saved');
 });
 
 test('a text that differs from the expansion fails', async () => {
@@ -99,6 +120,11 @@ const mutants: Readonly<Record<string, readonly [from: string, to: string]>> = {
     'skip(p) :- origin(s, p), vacant(_)',
   ],
   'a growing batch drops the new command': ['grown(q, concat(b, p),', 'grown(q, b,'],
+  'a growing batch drops its earlier commands': ['grown(q, concat(b, p),', 'grown(q, p,'],
+  'the entry proposes another batch': [
+    'propose(x) :- stamped(x)',
+    'propose(Batch {queue: 0, sender: 0, probe: 0, leader: 0, commands: x.commands, reads: 1}) :- stamped(x)',
+  ],
   'a command joins the batch of another queue': [
     'piece(q, p), open(q, b, n)',
     'piece(q, p), open(_, b, n)',
