@@ -20,7 +20,7 @@ import { survivalOf } from '../language/plan/survival.ts';
 import { type Checked, loadProgram } from '../language/syntax/load.ts';
 import { withCertificate } from '../proof/certify/chain.ts';
 import type { StepCertificate } from '../proof/certify/proof.ts';
-import { logStatuses, trustedParts } from '../proof/certify/trusted.ts';
+import { instancesIn, logStatus, logsOf, trustedParts } from '../proof/certify/records.ts';
 import { createSolver, type Solver } from '../proof/smt/solver.ts';
 import { adviceFor } from './advice/for-plan.ts';
 import { requiringWitness } from './extract/exclusions.ts';
@@ -164,10 +164,14 @@ async function complete(
     }),
     search: request.signal?.aborted ? { ...found.search, stop: 'interrupted' } : found.search,
   };
-  const assumed = [...trustedParts(original.checked, plan.logs ?? []), ...assumedBy(best)];
+  const instances = instancesIn(best.certificates);
+  const assumed = [...trustedParts(plan.logs ?? [], instances), ...assumedBy(best)];
   const restated = request.cores === undefined ? plan : onCluster(plan, search.cluster);
   const placed = withPlacements(restated, search.cluster);
-  const document = withCertificate(placed, best.certificates, solver.engine, assumed);
+  const document = withCertificate(placed, best.certificates, solver.engine, {
+    assumed,
+    open: request.openLinks?.(original.checked, plan.logs ?? [], instances) ?? [],
+  });
   const { checked } = best.chosen.expansion;
   const hasBuckets = 'movable' in checked && checked.movable.length > 0;
   return { ...result, document, services, hasBuckets, reached: best.extracted.reached };
@@ -189,7 +193,7 @@ function requirementsOf(
 ): Pick<PlanDocument, 'cost' | 'logs' | 'survives' | 'requirements'> {
   const { zones } = request;
   const original: Checked = expansions.original.checked;
-  const logs = logStatuses(original, request.localRecords);
+  const logs = logsOf(original).map((log) => logStatus(log, request.localRecords));
   const survives = survivalOf(original, zones?.count);
   const choices = { tables: branches.flatMap(({ tables }) => tables), cluster };
   const isAssessed = hasRequirements(request) || !extracted.reached;

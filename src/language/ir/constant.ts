@@ -3,7 +3,7 @@
 import { assertNever, invariant } from '../../base/assert.ts';
 import { memoized } from '../../base/memoized.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import { type BinaryOperator, type Expression, int } from './expression.ts';
+import { type BinaryOperator, type Expression, int, subexpressions } from './expression.ts';
 import type { Program } from './program.ts';
 
 export type Constant = number | boolean;
@@ -158,4 +158,18 @@ export function withParameters(
     return value === each.value ? each : { ...each, definition: int(value), value };
   });
   return { ...program, parameters };
+}
+
+/** Checks whether a parameter is defined by an expression, and not by a plain number. */
+export function isDerived({ definition }: Program['parameters'][number]): boolean {
+  return subexpressions(definition).length > 0;
+}
+
+/** Checks that a parameter has the value of its definition, which a setting may override. */
+export function followsDefinition(
+  program: Program,
+  { definition, value }: Program['parameters'][number],
+): boolean {
+  const evaluated = evaluateInteger(definition, parameterValues(program));
+  return evaluated.kind === 'ok' && evaluated.value === value;
 }

@@ -124,6 +124,7 @@ const query = z.object({
 
 const certificate = z.object({
   verdict: z.enum(['certified', 'partial']),
+  open: texts.exactOptional(),
   assumptions: texts,
   digest: z.string(),
 });

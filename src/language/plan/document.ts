@@ -190,8 +190,10 @@ export interface RoleDiagnosis {
 }
 
 export interface Certificate {
-  /** `certified` if every step is, for runs of any length. */
+  /** `certified` if every step is, for runs of any length, and no link is `open`. */
   readonly verdict: 'certified' | 'partial';
+  /** The logs and templates that have lemmas, but no recorded proof for this text and these settings. */
+  readonly open?: readonly string[];
   /** Declared facts that the plan relies on, and that are not proved. */
   readonly assumptions: readonly string[];
   /**

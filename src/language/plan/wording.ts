@@ -37,7 +37,8 @@ export function gainText({ original, plan, cost }: PlanDocument): string {
 }
 
 /** Counts the certified rewrites and their obligations. */
-export function proofText({ trace }: PlanDocument): string {
+export function proofText({ trace, certificate }: PlanDocument): string {
+  if (certificate.open !== undefined) return `NOT CERTIFIED: ${openLinksText(certificate.open)}`;
   const certified = trace.filter(({ status }) => status === 'certified');
   const queries = certified
     .flatMap(({ obligations }) => obligations)
@@ -45,6 +46,10 @@ export function proofText({ trace }: PlanDocument): string {
   const proved = `for runs of any length; Z3 proved ${counted(queries.length, 'obligation')}`;
   const count = `${certified.length} of ${counted(trace.length, 'rewrite')} certified`;
   return certified.length === 0 ? count : `${count} ${proved}`;
+}
+
+export function openLinksText(links: readonly string[]): string {
+  return `no proof is recorded for the ${links.join(' and the ')}; \`optimize prove\` tries one`;
 }
 
 /** Names a blocked rewrite and its gain. */

@@ -6,6 +6,7 @@
  * first column numbers the tables.
  */
 
+import { at } from '../../base/assert.ts';
 import { groupBy } from '../../base/collections.ts';
 import { type Diagnostic, inSourceOrder } from '../../base/diagnostic.ts';
 import { err, ok, type Result } from '../../base/result.ts';
@@ -15,7 +16,7 @@ import { withInputPorts } from '../replication/contract.ts';
 import { withTableColumns } from '../replication/table-columns.ts';
 import type { Item, RoleItem, Statement } from './ast.ts';
 import { portsIn } from './check/log.ts';
-import { type ImportReader, inLinkedText, parseWithImports } from './link.ts';
+import { inLinkedText, parseWithImports } from './link.ts';
 import { checkUnit, type ProgramSpans } from './unit.ts';
 
 export interface OpenTemplates {
@@ -24,12 +25,11 @@ export interface OpenTemplates {
   readonly spans: ProgramSpans;
 }
 
-/** Fails with the errors of any of the files. */
-export function loadOpenTemplates(
-  main: Source,
-  read: ImportReader,
-): Result<OpenTemplates, readonly Diagnostic[]> {
-  const { source, ast, errors } = parseWithImports(main, read);
+/** Loads a linked text. Fails with the errors of any of its files. */
+export function loadOpenTemplates(linked: Source): Result<OpenTemplates, readonly Diagnostic[]> {
+  const { source, ast, errors } = parseWithImports(linked, () =>
+    err({ reason: 'it is not linked' }),
+  );
   if (errors.length > 0) return err(inSourceOrder(errors));
   const items = withRolesMerged(ast.items);
   const { program, spans, diagnostics } = checkUnit(source, { ...ast, items }, {});
@@ -48,14 +48,10 @@ function withRolesMerged(items: readonly Item[]): readonly Item[] {
     items.filter((item) => item.kind === 'role'),
     ({ name }) => name.text,
   );
-  const merged = [...roles.values()].map((blocks) =>
-    blocks.reduce(
-      (joined, block): RoleItem => ({
-        ...joined,
-        statements: withoutRepeatedPorts([...block.statements, ...joined.statements]),
-      }),
-    ),
-  );
+  const merged = [...roles.values()].map((blocks): RoleItem => {
+    const statements = blocks.toReversed().flatMap((each) => each.statements);
+    return { ...at(blocks, 0), statements: withoutRepeatedPorts(statements) };
+  });
   return [...items.filter(({ kind }) => kind !== 'role'), ...merged];
 }
 

@@ -79,6 +79,8 @@ export function templatesFor(
     for (const name of moveTemplates) templates.set(name, { start: 0, end: 0 });
   }
   const declared = items.find((item) => item.kind === 'log');
-  if (declared !== undefined) templates.set('contract', declared.name.span);
+  if (declared !== undefined || linked.includes('std/contract.ir')) {
+    templates.set('contract', declared?.name.span ?? { start: 0, end: 0 });
+  }
   return templates;
 }

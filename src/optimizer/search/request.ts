@@ -2,8 +2,9 @@
 
 import type { Source } from '../../base/source.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
-import type { Load, Objective, Zones } from '../../language/plan/document.ts';
+import type { Load, LogStatus, Objective, Zones } from '../../language/plan/document.ts';
 import type { Checked } from '../../language/syntax/load.ts';
+import type { Instances } from '../../proof/certify/proof.ts';
 import type { CostModel } from '../extract/cost-model.ts';
 import type { Rule } from '../rewrite/rule.ts';
 import type { Progress, SearchLimits } from '../rewrite/saturate.ts';
@@ -53,6 +54,12 @@ export interface OptimizeRequest {
   readonly alternative?: string;
   /** The ids of the proofs of logs that the user has recorded. Shipped records always count. */
   readonly localRecords?: readonly string[];
+  /** Names the logs and templates of a plan that lack a recorded proof. Templates are files. */
+  readonly openLinks?: (
+    original: Checked,
+    logs: readonly LogStatus[],
+    instances: Instances | undefined,
+  ) => readonly string[];
   /** Aborting it ends the job at once. Steps that are not checked yet count as uncertified. */
   readonly signal?: AbortSignal;
   /** Aborting it ends only the search. The best plan so far is still certified. */

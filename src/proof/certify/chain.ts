@@ -131,13 +131,13 @@ function instancesAtStart(
 
 /**
  * Records the results for the links of a plan. `solver` names the engine. `assumed` adds to the
- * assumptions that the checker reports.
+ * assumptions that the checker reports, and `open` names the logs and templates that lack a proof.
  */
 export function withCertificate(
   plan: UncheckedPlan,
   results: readonly StepCertificate[],
   solver: string,
-  assumed: readonly string[],
+  { assumed, open }: Readonly<Record<'assumed' | 'open', readonly string[]>>,
 ): PlanDocument {
   const trace = plan.trace.map((step, index): TraceStep => {
     const { status, problems, checks, assumptions } = at(results, index);
@@ -148,8 +148,10 @@ export function withCertificate(
     const used = assumptions.length === 0 ? {} : { assumptions };
     return { ...step, status: recorded, open: problems, obligations, ...used };
   });
+  const isCertified = open.length === 0 && results.every(({ status }) => status === 'certified');
   const certificate = {
-    verdict: results.every(({ status }) => status === 'certified') ? 'certified' : 'partial',
+    verdict: isCertified ? 'certified' : 'partial',
+    ...(open.length > 0 && { open }),
     assumptions: [...new Set([...assumed, ...results.flatMap((each) => each.assumptions)])],
     digest: '',
   } as const;

@@ -1,17 +1,31 @@
 /**
  * Checks the certificate of a plan from scratch. Only the plan's texts and witnesses are used. The
- * optimizer does not run, and the recorded results are compared but not trusted.
+ * optimizer does not run, and the results in the plan are compared but not trusted.
  */
 
 import { at } from '../../base/assert.ts';
 import { BUCKETS_RULE } from '../../language/ir/design.ts';
-import type { LogStatus, PlanDocument } from '../../language/plan/document.ts';
+import type { PlanDocument } from '../../language/plan/document.ts';
 import { findRefutation, type Verifier } from '../../optimizer/search/refute.ts';
 import { findEdit, linksOf, unrecordedAssumptions } from '../../proof/certify/chain.ts';
 import type { StepCertificate } from '../../proof/certify/proof.ts';
-import { logStatuses, trustedParts } from '../../proof/certify/trusted.ts';
+import {
+  instancesIn,
+  logStatus,
+  logsOf,
+  recordId,
+  trustedParts,
+} from '../../proof/certify/records.ts';
+import { type ChainLink, chainProofs } from './chain-proofs.ts';
 import { directoryFor } from './directory.ts';
-import { type CheckedLink, checkLink, type ProofOptions, type Proofs, proofsOf } from './proofs.ts';
+import {
+  type CheckedLink,
+  checkLink,
+  combinedProofs,
+  type ProofOptions,
+  type Proofs,
+  proofsOf,
+} from './proofs.ts';
 import { findReplacedTemplate } from './templates.ts';
 import { verifyInWorkers } from './verify-pool.ts';
 import { withSolver } from './with-solver.ts';
@@ -34,8 +48,8 @@ export interface PlanProofs extends Proofs, Pick<PlanDocument, 'brokenDependenci
   /** How the plan contradicts its certificate. Any entry makes the verdict `refuted`. */
   readonly mismatches: readonly string[];
   readonly assumptions: readonly string[];
-  /** The log of the plan's directory, if it has one. */
-  readonly directory?: LogStatus;
+  /** The links from the user's role to the text. Absent if the program has no log and no template. */
+  readonly chain?: readonly ChainLink[];
 }
 
 /** Settings of the search for a run that refutes a step. */
@@ -75,11 +89,23 @@ export async function planProofs(
   });
   const mismatches = options.signal.aborted ? [] : unrecordedAssumptions(document, links);
   const { original } = at(chain, 0);
-  const logs = original ? logStatuses(original, options.localRecords) : [];
-  const directoryLog = directory
-    ? at(logStatuses(directory.original, options.localRecords), 0)
-    : null;
-  const trusted = original ? trustedParts(original, logs) : [];
+  const instances = instancesIn(links);
+  const { chain: ofRole = [], proofs = [] } =
+    original && (instances || logsOf(original).length > 0)
+      ? await chainProofs(
+          { original, directory: directory?.original, instances, steps: links },
+          options,
+        )
+      : {};
+  const {
+    verdict,
+    obligations,
+    answered,
+    records = [],
+  } = combinedProofs([proofsOf(links), ...proofs]);
+  const known = [...(options.localRecords ?? []), ...records.map(recordId)];
+  const logs = original ? logsOf(original).map((log) => logStatus(log, known)) : [];
+  const trusted = trustedParts(logs, instances);
   const assumptions = [
     ...trusted,
     ...certificate.assumptions,
@@ -93,16 +119,19 @@ export async function planProofs(
     steps.push(stepOf(link, first + index, refutation));
   }
   const isRefuted = mismatches.length > 0 || steps.some(({ status }) => status === 'refuted');
+  const isBroken = ofRole.some(({ status }) => status === 'not proved');
   const provesNothing =
     trace.every(({ rule }) => rule === BUCKETS_RULE) && logs.some(({ proof }) => proof === 'none');
   return {
-    ...proofsOf(links),
-    ...(provesNothing && { verdict: 'unknown' }),
+    verdict: verdict === 'proved' && (provesNothing || isBroken) ? 'unknown' : verdict,
+    obligations,
+    answered,
+    records,
     ...(isRefuted && { verdict: 'refuted' }),
     steps,
     mismatches,
     ...(logs.length > 0 && { logs }),
-    ...(directoryLog && { directory: directoryLog }),
+    ...(ofRole.length > 0 && { chain: ofRole }),
     assumptions: [...new Set(assumptions)],
     ...(brokenDependencies === undefined ? {} : { brokenDependencies }),
   };

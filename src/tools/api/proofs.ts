@@ -3,7 +3,8 @@
 import type { ObligationVerdict } from '../../base/search-record.ts';
 import { certifyLink, type Link } from '../../proof/certify/chain.ts';
 import type { StepCertificate } from '../../proof/certify/proof.ts';
-import type { ProofRecord } from '../../proof/certify/trusted.ts';
+import type { ProofRecord } from '../../proof/certify/records.ts';
+import type { InductionFailure } from '../../proof/prove/invariants/counterexample.ts';
 import { type QueryResult, smtFile, smtFileName } from '../../proof/smt/query-file.ts';
 import type { Solver } from '../../proof/smt/solver.ts';
 import type { SearchedRuns } from './bounded-invariants.ts';
@@ -25,6 +26,10 @@ export interface CheckedObligation {
   readonly at: string;
   /** The reason why an invariant is not proved. */
   readonly reason?: string;
+  /** The lemmas that the prover has found for this invariant, and proved. */
+  readonly inferred?: readonly string[];
+  /** A tick that breaks the invariant, from a state that the lemmas allow. */
+  readonly failure?: InductionFailure;
   /** True if the hypotheses are consistent. Absent if the solver did not decide this. */
   readonly satisfiable?: boolean;
   /** The bounds of the search, for a model-checked invariant. */
@@ -39,7 +44,7 @@ export interface Proofs {
   readonly assumptions?: readonly string[];
   /** The declared properties that no obligation is about, each with the reason. */
   readonly notChecked?: readonly string[];
-  /** The logs whose agreement and validity were proved. */
+  /** The logs and templates that were proved. */
   readonly records?: readonly ProofRecord[];
   /** The solver queries with their results, from which SMT-LIB scripts are written. */
   readonly answered: readonly QueryResult[];
@@ -49,8 +54,10 @@ export interface ProofOptions {
   readonly signal: AbortSignal;
   /** Returns the time in milliseconds. Without it, results have no `elapsedMs`. */
   readonly clock?: () => number;
-  /** The ids of the proofs of logs that the user has recorded. */
+  /** The ids of the proofs that the user has recorded. */
   readonly localRecords?: readonly string[];
+  /** True to redo the recorded proofs too. */
+  readonly redoesAll?: boolean;
 }
 
 /** A step's certificate, and the place that reports name for it. */
@@ -96,6 +103,17 @@ export function answeredIn(results: readonly StepCertificate[]): readonly QueryR
 /** Returns SMT-LIB scripts by file name. Identical obligations share a file. */
 export function scriptFiles(answered: readonly QueryResult[]): ReadonlyMap<string, string> {
   return new Map(answered.map((each) => [smtFileName(each.obligation), smtFile(each)]));
+}
+
+export function combinedProofs(parts: readonly Proofs[]): Proofs {
+  return {
+    verdict: overallVerdict(parts),
+    obligations: parts.flatMap(({ obligations }) => obligations),
+    assumptions: parts.flatMap(({ assumptions = [] }) => assumptions),
+    notChecked: parts.flatMap(({ notChecked = [] }) => notChecked),
+    records: parts.flatMap(({ records = [] }) => records),
+    answered: parts.flatMap(({ answered }) => answered),
+  };
 }
 
 /** Returns `refuted` if any result is refuted, `proved` if all are proved, and else `unknown`. */

@@ -1,5 +1,5 @@
 /**
- * The templates in `protocols/std` are part of the compiler, and certificates trust them. A text may hold
+ * The templates in `protocols/std` are part of the compiler, and so are their proofs. A text may hold
  * another copy: from a file beside the program, from an edit, or from another version of compart.
  */
 
@@ -11,6 +11,7 @@ import { err, type Result } from '../../base/result.ts';
 import type { Source, Span } from '../../base/source.ts';
 import { parameterValues } from '../../language/ir/constant.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
+import type { TemplateName } from '../../language/replication/expand.ts';
 import { bucketsOf } from '../../language/replication/movable.ts';
 import { type ImportReader, linkImports } from '../../language/syntax/link.ts';
 import { type Checked, loadProgram } from '../../language/syntax/load.ts';
@@ -31,10 +32,16 @@ export function linkProgram(
 
 /** Links the templates of moves to a program that can have buckets. A log has linked them already. */
 export function withMoveTemplates(checked: Checked): Checked {
-  const { written, library } = checked;
-  if (library.templates.has('handover') || bucketsOf(written, {}).kind === 'err') return checked;
+  return bucketsOf(checked.written, {}).kind === 'err'
+    ? checked
+    : withTemplates(checked, moveTemplates);
+}
+
+/** Links templates that no declaration of the program asks for. */
+export function withTemplates(checked: Checked, names: readonly TemplateName[]): Checked {
+  if (names.every((name) => checked.library.templates.has(name))) return checked;
   let { source } = checked;
-  for (const path of moveTemplates.map((name) => `std/${name}.ir`)) {
+  for (const path of names.map((name) => `std/${name}.ir`)) {
     const text = readShipped(path);
     invariant(text.kind === 'ok', 'the templates are shipped');
     source = withFile(source, path, text.value);

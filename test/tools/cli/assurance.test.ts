@@ -5,7 +5,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { sha256 } from '../../../src/base/digest.ts';
 import { load } from '../../../src/index.ts';
 import { digestOf } from '../../../src/proof/certify/chain.ts';
-import { logStatuses } from '../../../src/proof/certify/trusted.ts';
+import { logStatus, logsOf } from '../../../src/proof/certify/records.ts';
 import { localRecords } from '../../../src/tools/cli/input/proof-records.ts';
 import { root } from '../../support/files.ts';
 import { soak } from '../../support/tiers.ts';
@@ -59,9 +59,10 @@ test('a function of the program cannot replace a built-in one in its log', async
 });
 
 test("prove does not trust a plan's copy of a template, even with a matching digest", async () => {
-  const { out } = await run('tally.ir', ...unchanged);
-  expect(out).toContain('the sessions and the moves of keys are correct (trusted, not proved)');
-  expect((await run('prove', 'plan.json')).status).toBe(0);
+  await run('tally.ir', ...unchanged);
+  const proved = await run('prove', 'plan.json');
+  expectOneScreen(proved.out, /^\[ok\]/);
+  expect(proved.out).toMatch(/sessions +proved earlier.*engine +tested.*checker +trusted/s);
   const plan = JSON.parse(read('plan.json').replaceAll('last < id', 'last <= id'));
   plan.program.sha256 = sha256(plan.program.text);
   plan.certificate.digest = digestOf(plan);
@@ -84,9 +85,11 @@ test('with quorums that need not intersect, every claim has a condition', soak, 
     'plan.json',
     JSON.stringify({ ...plan, logs: [{ name: 'paxos', proof: 'shipped' }] }),
   );
-  const proved = oneLine((await run('prove', 'plan.json')).out);
-  expect(proved).toContain(unproved);
-  expect(proved).toContain('runs of any length, if the log paxos keeps its contract');
+  expect(plan.certificate).toMatchObject({ verdict: 'partial', open: ['log paxos'] });
+  const proved = await runProcess(['prove', 'plan.json']);
+  expect([1, 3]).toContain(proved.status);
+  expectOneScreen(proved.out, /not certified, because there is no proof of the log paxos/);
+  expect(oneLine(proved.out)).toContain(unproved);
 });
 
 test('prove certifies neither a wrong log nor its empty plan', soak, async () => {
@@ -97,7 +100,7 @@ test('prove certifies neither a wrong log nor its empty plan', soak, async () =>
   expect((await run('prove', 'plan.json')).status).toBe(3);
 });
 
-test('prove records each log of a file, for its parameters only', soak, async () => {
+test('prove records each log of a file, for its text only', soak, async () => {
   // This log delivers nothing, so it is safe without any lemma.
   const mute = read(caseFile('selfish')).replace(':- decide(s, x)', ':- decide(s, x), s < s');
   writeFileSync(
@@ -107,12 +110,13 @@ test('prove records each log of a file, for its parameters only', soak, async ()
   const { status, out } = await runProcess(['prove', 'logs.ir', '--json']);
   expect(status, out).toBe(0);
   expect(JSON.parse(out).obligations.at(-1)).toMatchObject({ log: 'selfish' });
-  const proofs = (f: number) => {
-    const loaded = load({ name: 'logs.ir', text: read('logs.ir') }, { set: { f } });
+  const proofs = (text: string) => {
+    const loaded = load({ name: 'logs.ir', text }, { set: { f: 2 } });
     return (
-      loaded.kind === 'ok' && logStatuses(loaded.value, localRecords()).map(({ proof }) => proof)
+      loaded.kind === 'ok' &&
+      logsOf(loaded.value).map((log) => logStatus(log, localRecords()).proof)
     );
   };
-  expect(proofs(1)).toEqual(['local', 'local']);
-  expect(proofs(2)).toEqual(['none', 'none']);
+  expect(proofs(read('logs.ir'))).toEqual(['local', 'local']);
+  expect(proofs(read('logs.ir').replace('next(1)', 'next(2)'))).toEqual(['local', 'none']);
 });

@@ -5,8 +5,7 @@
 
 import { at } from '../../../base/assert.ts';
 import { memoized } from '../../../base/memoized.ts';
-import { evaluateInteger, parameterValues } from '../../../language/ir/constant.ts';
-import { subexpressions } from '../../../language/ir/expression.ts';
+import { followsDefinition, isDerived } from '../../../language/ir/constant.ts';
 import { LIST } from '../../../language/ir/notation.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import {
@@ -41,13 +40,8 @@ export function backgroundAxioms(program: Program): readonly NamedFormula[] {
   const [role] = program.roles;
   if (role === undefined) return [];
   const scope: Scope = { program, role };
-  const values = parameterValues(program);
   const defined = program.parameters
-    .filter(({ definition }) => subexpressions(definition).length > 0)
-    .filter(({ definition, value }) => {
-      const evaluated = evaluateInteger(definition, values);
-      return evaluated.kind === 'ok' && evaluated.value === value;
-    })
+    .filter((each) => isDerived(each) && followsDefinition(program, each))
     .map(({ name, definition }) => ({
       name: `parameter ${name}`,
       formula: equal(variable(name, intSort), encodeExpression(scope, definition)),

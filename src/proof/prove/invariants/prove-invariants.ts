@@ -35,6 +35,8 @@ export interface ProvedInvariant {
   readonly by: 'ticks' | 'origins';
   /** The names of the other claims that the proof uses. */
   readonly restsOn: readonly string[];
+  /** The texts of the inferred lemmas that the proof uses. */
+  readonly inferred?: readonly string[];
   /** The obligations of the proof, all of them proved. */
   readonly answered: readonly ObligationResult[];
 }

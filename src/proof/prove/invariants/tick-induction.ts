@@ -4,7 +4,9 @@
  * then tried on those that are left, and this repeats while it makes progress.
  */
 
+import { at } from '../../../base/assert.ts';
 import { groupBy } from '../../../base/collections.ts';
+import { reachable } from '../../../base/graph.ts';
 import { nameList } from '../../../base/quoted.ts';
 import type { Invariant, Program } from '../../../language/ir/program.ts';
 import { and, not } from '../../smt/build.ts';
@@ -18,14 +20,19 @@ import { conjoinByName } from '../encode/relational.ts';
 import { describeFailure, type InductionFailure } from './counterexample.ts';
 import type { CoveredRuns } from './definedness.ts';
 import { type Attempt, type Candidate, type Goal, hypothesisOf, Induction } from './induction.ts';
+import { provenanceLemmas } from './provenance.ts';
+
+export interface TickProof {
+  readonly kind: 'proved';
+  /** The names of the other declared statements that the proof uses. */
+  readonly restsOn: readonly string[];
+  /** The texts of the inferred lemmas that it uses. */
+  readonly inferred?: readonly string[];
+  readonly answered: readonly ObligationResult[];
+}
 
 export type TickOutcome =
-  | {
-      readonly kind: 'proved';
-      /** The names of the other invariants that the proof uses. */
-      readonly restsOn: readonly string[];
-      readonly answered: readonly ObligationResult[];
-    }
+  | TickProof
   | { readonly kind: 'not shown'; readonly reason: string; readonly failure?: InductionFailure };
 
 /** The proofs of all goals of an attempt, or the first goal without one. */
@@ -50,12 +57,41 @@ export async function proveByTicks(
     ({ of, parts, groups }) => of !== null || parts !== null || groups !== undefined,
   );
   if (isDivided) return new Map();
-  const search = new Search(new Induction(program, runs), solver, signal);
-  await search.run();
-  const outcomes = [...groupBy(search.induction.candidates, ({ invariant }) => invariant)].map(
-    async ([invariant, candidates]) => [invariant, await search.outcomeOf(candidates)] as const,
-  );
+  const searchIn = async (lemmas: readonly Invariant[], invariants: readonly Invariant[]) => {
+    const search = new Search(
+      new Induction({ ...program, lemmas, invariants }, runs),
+      solver,
+      signal,
+    );
+    await search.run();
+    return search;
+  };
+  // Provenance needs no other lemma, so it is proved first and then taken as given.
+  const inferred = (await searchIn(provenanceLemmas(program), [])).provedLemmas();
+  const given = [...inferred.keys()].map((each): Invariant => ({ ...each, isAssumed: true }));
+  const search = await searchIn([...given, ...program.lemmas], program.invariants);
+  const byInvariant = groupBy(search.induction.candidates, ({ invariant }) => invariant);
+  const outcomes = [...byInvariant].map(async ([invariant, candidates]) => {
+    const outcome = await search.outcomeOf(candidates);
+    return [
+      invariant,
+      outcome.kind === 'proved' ? withInferred(outcome, inferred) : outcome,
+    ] as const;
+  });
   return new Map(await Promise.all(outcomes));
+}
+
+/** Adds the inferred lemmas that a proof uses, directly or not, and their queries. */
+function withInferred(proof: TickProof, inferred: ReadonlyMap<Invariant, TickProof>): TickProof {
+  const byName = new Map([...inferred].map(([{ name }, each]) => [name, each]));
+  const used = reachable(proof.restsOn, (name) => byName.get(name)?.restsOn ?? []);
+  const names = [...used].filter((name) => byName.has(name));
+  return {
+    ...proof,
+    restsOn: proof.restsOn.filter((name) => !byName.has(name)),
+    inferred: names,
+    answered: [...proof.answered, ...names.flatMap((name) => byName.get(name)?.answered ?? [])],
+  };
 }
 
 export class Search {
@@ -88,9 +124,20 @@ export class Search {
   /** Combines the results for the candidates of one invariant. */
   async outcomeOf(candidates: readonly Candidate[]): Promise<TickOutcome> {
     const open = candidates.find((each) => !this.#proved.has(each));
-    if (open !== undefined) return this.explain(open);
+    return open === undefined ? this.#proofOf(candidates) : this.explain(open);
+  }
+
+  provedLemmas(): ReadonlyMap<Invariant, TickProof> {
+    const all = [...groupBy(this.induction.candidates, ({ invariant }) => invariant)];
+    const proved = all.filter(([, candidates]) =>
+      candidates.every((each) => this.#proved.has(each)),
+    );
+    return new Map(proved.map(([invariant, candidates]) => [invariant, this.#proofOf(candidates)]));
+  }
+
+  #proofOf(candidates: readonly Candidate[]): TickProof {
     const proofs = candidates.flatMap((each) => this.#proved.get(each) ?? []);
-    const [{ invariant }] = candidates as [Candidate];
+    const { invariant } = at(candidates, 0);
     const restsOn = this.#usedBy(proofs).filter((name) => name !== invariant.name);
     return {
       kind: 'proved',
@@ -183,7 +230,7 @@ export class Search {
     const strategies = [
       () => induction.byConsequence(candidate, known),
       ...candidate.statement.premise.body.map(
-        (_, at) => () => induction.alongPremise(candidate, at, known),
+        (_, index) => () => induction.alongPremise(candidate, index, known),
       ),
     ];
     for (const strategy of strategies) {

@@ -63,6 +63,7 @@ export const flags = {
 
   // Checking
   invariants: { help: 'prove the invariants that the program declares' },
+  all: { help: 'also redo the recorded proofs of the logs and templates' },
   contract: { value: '<log>', help: 'check only this log, against the contract of logs' },
   smt2: { value: '<folder>', help: 'write the solver queries as SMT-LIB scripts' },
   exhaustive: { help: 'explore all states within the bounds, or exit with 3' },

@@ -121,11 +121,11 @@ export const mainCommands: readonly CommandSpec[] = [
   {
     name: 'prove',
     summary: "prove a plan's rewrites, or a program's invariants, with Z3",
-    description: `Has Z3 prove that each step of a plan is a refinement. For a file that holds only
-      logs, it proves their contract. The exit status is 1 if a step is refuted or the plan was
+    description: `Has Z3 prove that each step of a plan is a refinement, and shows the chain of
+      proofs from your role to the plan's text. For a file that holds only logs, it proves their contract. The exit status is 1 if a step is refuted or the plan was
       edited, and 3 if a proof is missing.`,
     arguments: planOrProgram,
-    everyday: ['invariants', 'smt2', 'verbose', 'json'],
+    everyday: ['all', 'invariants', 'smt2', 'verbose', 'json'],
     advanced: ['contract'],
     groups: [loading, planning],
     examples: ['optimize prove latest', 'optimize prove paxos.ir --invariants'],

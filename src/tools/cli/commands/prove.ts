@@ -4,16 +4,19 @@ import { join } from 'node:path';
 import { counted } from '../../../base/counted.ts';
 import { jsonText } from '../../../base/json-document.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
+import type { Source } from '../../../base/source.ts';
 import { droppedInvariants } from '../../../language/ir/schema.ts';
 import { hasOnlyLogs } from '../../../language/syntax/load.ts';
+import { loadOpenTemplates } from '../../../language/syntax/open-templates.ts';
 import { makeFolder } from '../../../service/runtime/make-folder.ts';
 import { declaredProofs } from '../../api/invariant-proofs.ts';
 import { planProofs } from '../../api/plan-proofs.ts';
 import { PROOFS_SCHEMA, type ProofOptions, type Proofs, scriptFiles } from '../../api/proofs.ts';
+import { isTemplateProof, proveTemplates } from '../../api/template-proofs.ts';
 import { templateErrors } from '../../api/templates.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
-import { type Failure, inputError, reportFailure } from '../failure.ts';
+import { type Failure, inputError, reportFailure, sourceError } from '../failure.ts';
 import { checkWritableFolder, writeAtomically, writeFailure } from '../input/files.ts';
 import { planOf, rejectPlanFlags } from '../input/obtain-plan.ts';
 import { localRecords, recordFiles, recordsFolder } from '../input/proof-records.ts';
@@ -28,6 +31,7 @@ import { watchInterrupts } from '../terminal/interrupt.ts';
 import type { Stream } from '../terminal/terminal.ts';
 
 export interface ProveFlags extends PlanFlags {
+  readonly all: boolean;
   readonly invariants: boolean;
   readonly contract?: string;
   readonly smt2?: string;
@@ -61,7 +65,10 @@ export async function proveCommand(
   const isLog = input.value.kind === 'program' && hasOnlyLogs(input.value.source);
   const isDeclared = flags.invariants || flags.contract !== undefined || isLog;
   const prove = isDeclared ? proveInvariants : provePlan;
-  const result = await prove(context, file, input.value, flags);
+  const result =
+    input.value.kind === 'program' && isTemplateProof(input.value.source)
+      ? await proveTemplateFile(context, input.value.source)
+      : await prove(context, file, input.value, flags);
   if (result.kind === 'err') return fail(result.error);
   const { proofs, report, interrupted } = result.value;
   const { answered, verdict, obligations, records = [], ...details } = proofs;
@@ -119,11 +126,22 @@ async function proveInvariants(
   return ok(await runMode(context, prove, invariantsReport));
 }
 
+async function proveTemplateFile(
+  context: Context,
+  source: Source,
+): Promise<Result<ModeResult, Failure>> {
+  const loaded = loadOpenTemplates(source);
+  if (loaded.kind === 'err') return err(sourceError(loaded.error, source));
+  return ok(
+    await runMode(context, ({ signal }) => proveTemplates(loaded.value, signal), invariantsReport),
+  );
+}
+
 async function provePlan(
   context: Context,
   file: string,
   input: PlanOrProgram,
-  flags: PlanFlags,
+  flags: ProveFlags,
 ): Promise<Result<ModeResult, Failure>> {
   const obtained = await planOf(context, file, input, flags);
   if (obtained.kind === 'err') return obtained;
@@ -131,10 +149,14 @@ async function provePlan(
   const functions = await readFunctionsFlag(flags.functions);
   if (functions.kind === 'err') return err(inputError(...functions.error));
   const prove = (options: ProofOptions): ReturnType<typeof planProofs> =>
-    planProofs(plan.document, interrupted === null ? options : { signal: AbortSignal.abort() }, {
-      functionsFile: flags.functions ?? null,
-      startLimit: startRefutationLimit,
-    });
+    planProofs(
+      plan.document,
+      interrupted === null ? { ...options, redoesAll: flags.all } : { signal: AbortSignal.abort() },
+      {
+        functionsFile: flags.functions ?? null,
+        startLimit: startRefutationLimit,
+      },
+    );
   const result = await runMode(context, prove, planReport);
   return ok({ ...result, interrupted: interrupted ?? result.interrupted });
 }

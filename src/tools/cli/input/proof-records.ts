@@ -1,9 +1,9 @@
-/** Keeps the records of the logs that `prove` has proved, in the working directory. */
+/** Keeps the records of the logs and templates that `prove` has proved, in the working directory. */
 
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { jsonText } from '../../../base/json-document.ts';
-import { type ProofRecord, recordId } from '../../../proof/certify/trusted.ts';
+import { type ProofRecord, recordId } from '../../../proof/certify/records.ts';
 import { attempt } from '../../api/import-files.ts';
 
 export const recordsFolder: string = join('.compart', 'proofs');

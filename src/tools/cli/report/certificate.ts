@@ -2,7 +2,7 @@
 
 import { CERTIFICATE_CONDITION } from '../../../base/search-record.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
-import { logText, proofText } from '../../../language/plan/wording.ts';
+import { logText, openLinksText, proofText } from '../../../language/plan/wording.ts';
 import { findEdit } from '../../../proof/certify/chain.ts';
 import { findReplacedTemplate } from '../../api/templates.ts';
 import type { Stream, Terminal } from '../terminal/terminal.ts';
@@ -27,7 +27,13 @@ export function certificateLines(
   const limited = (lines: readonly string[]): readonly string[] =>
     verbose ? lines : limitLines(lines, linesMax);
   return [
-    ...field('Proof', trace.length === 0 ? proofWithoutSteps : [proofText(document)], columns),
+    ...field(
+      'Proof',
+      trace.length === 0 && certificate.open === undefined
+        ? proofWithoutSteps
+        : [proofText(document)],
+      columns,
+    ),
     ...field('Log', logs.map(logText), columns),
     ...limited(field('Not proved', openObligations, columns)),
     ...limited(field('Assumes', certificate.assumptions, columns)),
@@ -40,6 +46,8 @@ export function warnIfUncertified({ err }: Terminal, document: PlanDocument): vo
   const problems = document.trace.flatMap(({ rule, status, open }, at) =>
     status === 'certified' ? [] : `step ${at + 1}, ${rule}, is uncertified (${open.join('; ')})`,
   );
+  const { open } = document.certificate;
+  if (open !== undefined) problems.push(openLinksText(open));
   if (edit === null && problems.length === 0 && document.certificate.verdict === 'certified')
     return;
   const reasons = edit === null ? problems : [`it does not match its certificate: ${edit}`];

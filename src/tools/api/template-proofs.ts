@@ -1,0 +1,88 @@
+/** The proofs of the shipped templates, in `protocols/lemmas/std`, and their records. */
+
+import { join } from 'node:path';
+import { at, invariant } from '../../base/assert.ts';
+import { sha256 } from '../../base/digest.ts';
+import { filesOf } from '../../base/linked-source.ts';
+import type { Source } from '../../base/source.ts';
+import { parameterValues } from '../../language/ir/constant.ts';
+import type { Library, TemplateName } from '../../language/replication/expand.ts';
+import { linkImports } from '../../language/syntax/link.ts';
+import type { OpenTemplates } from '../../language/syntax/open-templates.ts';
+import { type ProofRecord, recordId } from '../../proof/certify/records.ts';
+import { importsBeside, readText } from './import-files.ts';
+import { invariantProofs } from './invariant-proofs.ts';
+import type { Proofs } from './proofs.ts';
+import { shippedFolders } from './shipped-folder.ts';
+
+/** A link of the chain that is proved once, for every plan that has an instance of `template`. */
+export interface TemplateProof {
+  /** The name of the link, and of its file. */
+  readonly name: string;
+  readonly template: TemplateName;
+  readonly claim: string;
+  /** The parameters of the template that the proof assumes to be positive. */
+  readonly positive: readonly string[];
+  /** The hash in the shipped record. `test/proof/prove/records.test.ts` redoes the proof. */
+  readonly text: string;
+}
+
+export const templateProofs: readonly TemplateProof[] = [
+  {
+    name: 'replica',
+    template: 'replica',
+    claim: "checkpoints, restarts and transfers keep the role's state",
+    positive: ['stripes'],
+    text: 'f2a17d3e52d4e1c5602ef0d1a740d85b3d389e91d95a77f4dbe9f63ea650fecf',
+  },
+  {
+    name: 'sessions',
+    template: 'sessions',
+    claim: 'a request runs at most once, and a retry gets its reply',
+    positive: ['idsPerBlock', 'sessionsMax'],
+    text: 'd5b99ad14818c02d10709b5ba48b4aea297ba9d7c4dfc8ece01447192bcb801f',
+  },
+];
+
+/** Returns the text of a proof, with the templates that it imports. */
+export function proofSource({ name }: Pick<TemplateProof, 'name'>): Source {
+  const file = join(at(shippedFolders, 0), 'lemmas', 'std', `${name}.ir`);
+  const linked = linkImports({ name: file, text: readText(file) ?? '' }, importsBeside(file));
+  invariant(linked.kind === 'ok', 'the proofs of the templates are shipped');
+  return linked.value;
+}
+
+/** Checks whether a linked text imports a template by its path, as only the proof of one does. */
+export function isTemplateProof(source: Source): boolean {
+  return filesOf(source).some(({ path }) => /\/std\/[\w-]+\.ir$/.test(path));
+}
+
+export function templateRecord({ text }: Source): ProofRecord {
+  return { text: sha256(text), overridden: [] };
+}
+
+export function isRecorded(proof: TemplateProof, localRecords: readonly string[] = []): boolean {
+  const record = templateRecord(proofSource(proof));
+  return record.text === proof.text || localRecords.includes(recordId(record));
+}
+
+/** Returns the settings of a program that the proof does not cover, such as `stripes=0`. */
+export function uncoveredSettings(
+  { template, positive }: TemplateProof,
+  library: Library,
+): readonly string[] {
+  const module = library.templates.get(template);
+  const values = module === undefined ? [] : [...parameterValues(module.program)];
+  return values.flatMap(([name, value]) =>
+    positive.includes(name) && value <= 0 ? [`${name}=${value}`] : [],
+  );
+}
+
+export async function proveTemplates(
+  { program, source, spans }: OpenTemplates,
+  signal: AbortSignal,
+): Promise<Proofs> {
+  const text = { source, spanOf: spans.clause };
+  const proofs = await invariantProofs(program, signal, { runs: 'without failure', text });
+  return { ...proofs, records: proofs.verdict === 'proved' ? [templateRecord(source)] : [] };
+}
