@@ -6,7 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const main = fileURLToPath(new URL('../dist/src/tools/cli/main.js', import.meta.url));
+export const main: string = fileURLToPath(
+  new URL('../dist/src/tools/cli/main.js', import.meta.url),
+);
 
 /** Returns the document that `optimize ARGS --json` prints. Throws if the command fails. */
 export function runOptimize<Document>(cwd: string, ...args: readonly string[]): Document {
