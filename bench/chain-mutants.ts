@@ -1,5 +1,5 @@
 /**
- * Measures the certificate of the default Paxos plan by mutation (docs/results.md#what-does-a-certificate-refuse).
+ * Measures the certificate of the default Paxos plan by mutation.
  *
  *     npx tsx bench/chain-mutants.ts [--count 240] [--seed 0] [SUBJECT ..]
  *

@@ -27,14 +27,17 @@ export function mapClauses(
   return replaceClauses(program, (clause, role) => [change(clause, role)]);
 }
 
-/** Replaces every clause by one or more. Roles without a changed clause keep their identity. */
+/** Replaces every clause by any number. Roles without a changed clause keep their identity. */
 function replaceClauses(
   program: Program,
   change: (clause: Clause, role: Role) => readonly Clause[],
 ): Program {
   const roles = program.roles.map((role) => {
     const clauses = role.clauses.flatMap((clause) => change(clause, role));
-    return clauses.every((clause, at) => clause === role.clauses[at]) ? role : { ...role, clauses };
+    const isSame =
+      clauses.length === role.clauses.length &&
+      clauses.every((clause, at) => clause === role.clauses[at]);
+    return isSame ? role : { ...role, clauses };
   });
   return { ...program, roles };
 }

@@ -30,6 +30,7 @@ export function* mayGainByRouting(
   if (roots.every((root) => all.includes(root))) return false;
   const space: PlanSpace = {
     planNodes: searched.planNodes,
+    roleOf: (id) => searched.roleOf(id),
     viewOf: (id) =>
       viewComponent(base, introduced, { ...searched.viewOf(id).component, relayed: [] }),
   };

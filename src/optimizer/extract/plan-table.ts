@@ -30,12 +30,14 @@ import { busiestShare, heaviestShare } from './skew.ts';
 export interface PlanSpace {
   readonly planNodes: (plan: ClassId) => readonly PlanNode[];
   readonly viewOf: (component: NodeId) => ComponentView;
+  readonly roleOf: (component: NodeId) => string;
 }
 
 /** Returns the space without some of its rewrites. */
 export function spaceWithout(space: PlanSpace, isExcluded: (node: NodeId) => boolean): PlanSpace {
   return {
     viewOf: (component) => space.viewOf(component),
+    roleOf: (component) => space.roleOf(component),
     planNodes: (plan) =>
       space.planNodes(plan).filter((each) => each.kind === 'alone' || !isExcluded(each.node)),
   };
@@ -187,7 +189,7 @@ function cheaperSpellings(plans: readonly (Leaf | Cut)[], context: Context): rea
   const written = asWritten(plans);
   const { searched, model } = context;
   return (searched.spellings ?? [])
-    .filter((node) => searched.space.viewOf(node).component.role === written.view.component.role)
+    .filter((node) => searched.space.roleOf(node) === written.view.component.role)
     .map((node): Leaf => ({ ...unpartitionedLeaf(node, context), isRespelled: true }))
     .filter(({ picoseconds }) => picoseconds * (1 + model.tolerance) < written.picoseconds);
 }

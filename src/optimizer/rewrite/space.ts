@@ -186,6 +186,11 @@ export class SearchSpace {
     });
   }
 
+  /** Returns the role of a component, without the cost of its view. */
+  roleOf(component: NodeId): string {
+    return (this.egraph.node(component).payload as ComponentPayload).role;
+  }
+
   /** Returns the view of a component that need not be in the e-graph. */
   viewOfDraft(component: RoleComponent): ComponentView {
     return viewComponent(this.base, this.introduced, component);

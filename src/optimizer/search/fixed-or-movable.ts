@@ -65,16 +65,20 @@ function dividesState(plan: CheckedPlan): boolean {
 }
 
 function beats({ best: fixed, request }: Solved, { best: movable }: Solved): boolean {
-  const [{ plan, cost, trace }, other] = [fixed.document, movable.document.plan];
+  const [{ plan, cost }, other] = [fixed.document, movable.document.plan];
   // The author can write another spelling, and keep the buckets too.
-  if (refinementsOf(fixed).length === 0 && trace.length === refinementByStep(fixed).length)
-    return false;
+  if (hasOnlyEquations(fixed)) return false;
   if (maximizesThroughput(cost) || !fixed.extracted.reached) {
     // Every plan without buckets saves their cost, which is therefore no gain of its rewrites.
     const withFreeBuckets = other.predicted.throughput * slowdownByBuckets(movable.document);
     return plan.predicted.throughput > withFreeBuckets * (1 + request.model.tolerance);
   }
   return !movable.extracted.reached || plan.machines < other.machines;
+}
+
+function hasOnlyEquations(plan: Solved['best']): boolean {
+  const steps = refinementByStep(plan);
+  return steps.length === plan.document.trace.length && steps.every((each) => each === null);
 }
 
 function marked(fixed: Solved): Solved {

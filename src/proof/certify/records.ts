@@ -24,7 +24,7 @@ export interface ProofRecord {
 /** `test/proof/prove/records.test.ts` redoes each of these proofs. */
 export const shippedLogRecords: Readonly<Record<string, ProofRecord>> = {
   paxos: {
-    text: '9f824d10f54fd23c3751df9e05ad72cc654c2e68ec2d259df69f6cd62029f09e',
+    text: '9bbffd7e86d14bcc76541ed9e4e658f2f5005860965b796874162bbb8a1d4393',
     overridden: ['acceptors', 'phase2'],
   },
 };

@@ -145,12 +145,87 @@ test.each([
   ['a variable `any`', 'r(k, -1) :- put(k), k >= 0  n(count<x>) :- r(x, any)', ': n(_) => false'],
   ['a variable `_1`', 'r(k, 1) :- put(k)  m(_1, max<y>) :- r(_1, y)', ': m(a, b) => a == b'],
   ['a timer', 'timer t every 5  r(1) :- t()  r(k) :- put(k)', ': r(_) => t()'],
+  [
+    'a lattice that forgets',
+    'relation m(v: max<int>)  m(k) :- put(k)',
+    'now: put(k), m(v) => v == k',
+  ],
+  ['the wrong extreme', 'relation m(v: min<int>)  m(k) :- put(k)', 'now: put(k), m(v) => k <= v'],
+  [
+    'two lattice columns',
+    'relation m(v: max<int>, w: min<int>)  m(k, k) :- put(k)',
+    'now: m(v, w) => v == w',
+  ],
+  [
+    'a flushed lattice',
+    'durable relation m(v: max<int>)  m(k) :- put(k)  m(0) :+ put(_)',
+    ': stable m(v) => m(v)',
+  ],
   ['a division', 'a(k) :- put(k)', ': a(k) => 10 / k == 10 / k'],
   ['an overflow', 'a(k) :- put(k)', ': a(k) => k + 1 > k'],
 ])('a false invariant about %s is not proved', async (_, clauses, invariant) => {
   const text = `role client external  role server[2] { ${clauses} }
     channel put(k: int): client -> server  invariant x ${invariant}`;
   expect(await provedIn(programOf({ name: 'false.ir', text }), ['x'])).toEqual([]);
+});
+
+test.each([
+  [
+    'a maximum',
+    'relation m(v: max<int>)  m(k) :- put(k)',
+    'invariant x now: put(k), m(v) => k <= v',
+  ],
+  ['a minimum', 'relation m(v: min<int>)  m(k) :- put(k)', 'invariant x now: m(v) => put(v)'],
+  [
+    'a lattice on disk',
+    'durable relation m(v: max<int>)  m(k) :- put(k)  persist m',
+    'lemma x now: ever stable m@me(v) => stable m(w), v <= w',
+  ],
+  [
+    'arithmetic in a head',
+    'init n(0)  n(v + 1) :+ n(v), put(_)  n(v) :+ n(v), !put(_)',
+    'lemma x now: n(v), n(w) => v == w, v >= 0',
+  ],
+  [
+    'an assumption',
+    'n(k) :- put(k)',
+    'assume small now: put(k) => k < 9  invariant x now: n(k) => k < 10',
+  ],
+])('a statement about %s is proved', async (_, clauses, claim) => {
+  const text = `role client external  role server[2] { ${clauses} }
+    channel put(k: int): client -> server  ${claim}`;
+  expect(await provedIn(programOf({ name: 'true.ir', text }), ['x'])).toEqual(['x']);
+});
+
+test.each([
+  ['sum<k, g>', true],
+  ['sum<k>', false],
+])('whether `%s` of counts is taken for a count is %s', async (sum, isTrue) => {
+  const text = `role client external
+    role server { sizes(g, count<v>) :- put(g, v)  total(${sum}) :- sizes(g, k) }
+    channel put(g: int, v: int): client -> server
+    lemma x now: total(n) => n <= sent where sent = count<g, v>: put@me(g, v)`;
+  const proofs = await proveInvariants(
+    programOf({ name: 'sum.ir', text }),
+    solver,
+    undefined,
+    'without overflow',
+  );
+  expect(proofs[0]?.outcome.kind === 'proved').toBe(isTrue);
+});
+
+test('a proof uses the inferred provenance of a stored fact', async () => {
+  const text = `role client external
+    role server[2] { known(k) :+ tell(k)  persist known  odd(k) :- known(k), !valid(k)  valid(k) :- known(k), k > 0 }
+    channel tell(k: int): client -> server
+    assume positive: tell(k) => k > 0
+    invariant x now: odd(_) => false`;
+  const [proof] = await proveInvariants(programOf({ name: 'known.ir', text }), solver);
+  expect(proof?.outcome).toMatchObject({
+    kind: 'proved',
+    restsOn: ['positive'],
+    inferred: ['known(v1) => ever tell@me(v1)'],
+  });
 });
 
 const oneInput = 'invariant x now: put(a), put(b) => a == b';

@@ -67,8 +67,6 @@ test('an obligation prints as the expected script', () => {
 (set-option :sat.random_seed 0)
 (set-option :auto_config true)
 (set-option :smt.mbqi true)
-(set-option :smt.qi.eager_threshold 10.0)
-(set-option :smt.qi.lazy_threshold 20.0)
 (set-option :smt.case_split 1)
 (declare-sort s.Slot 0)
 (declare-datatypes ((|s.tuple(named:Slot,int)| 0)) (((|c.tuple(named:Slot,int)| (|c.tuple(named:Slot,int).0| s.Slot) (|c.tuple(named:Slot,int).1| Int)))))

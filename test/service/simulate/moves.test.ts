@@ -22,11 +22,16 @@ interface Subject {
 
 const withoutLog: Subject = { text: counters };
 
-const deployed = memoized(async ({ text, options }: Subject) => {
-  const optimized = await optimize({ name: 'test.ir', text }, { movable: true, ...options });
+async function planFor({ text, options = {} }: Subject) {
+  const optimized = await optimize({ name: 'test.ir', text }, options);
   const plan = optimized.kind === 'ok' ? loadPlan(optimized.value.document, 'plan') : optimized;
   if (plan.kind === 'err') throw new Error(JSON.stringify(plan.error));
-  return { ...plan.value, target: await managed(plan.value) };
+  return plan.value;
+}
+
+const deployed = memoized(async ({ text, options }: Subject) => {
+  const plan = await planFor({ text, options: { movable: true, ...options } });
+  return { ...plan, target: await managed(plan) };
 });
 
 const settings: MoveOptions = { seed: 1, faults: [], functions: {}, survivesCrash: false };
@@ -117,11 +122,9 @@ test.for([1, 2, 3])('groups on shared hosts survive all faults (seed %i)', soak,
 });
 
 test('a plan with groups but no buckets says why it cannot be managed', soak, async () => {
-  const optimized = await optimize({ name: 'test.ir', text: counters.replace('durable ', '') });
-  const plan = optimized.kind === 'ok' ? loadPlan(optimized.value.document, 'plan') : optimized;
-  if (plan.kind === 'err') throw new Error(JSON.stringify(plan.error));
-  expect(plan.value.document.design).toMatchObject({ counters: { hasGroups: true } });
-  await expect(managed(plan.value)).rejects.toThrow('its plan has no buckets');
+  const plan = await planFor({ text: counters.replace('durable ', '') });
+  expect(plan.document.design).toMatchObject({ counters: { hasGroups: true } });
+  await expect(managed(plan)).rejects.toThrow('its plan has no buckets');
 });
 
 test('`sim` and `verify` report the moves of a plan, unless it is --fixed', soak, async () => {

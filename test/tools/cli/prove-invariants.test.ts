@@ -53,3 +53,24 @@ test('the text report begins with the verdict and lists what is not proved', soa
   expect(out).toMatch(/^ {2}Refuted +oneValue: /m);
   expect(out).toMatch(/^ {2}Not proved +few: /m);
 });
+
+test('a failed proof shows the clause, and the facts before and after it', async () => {
+  freshFolder();
+  writeFileSync(
+    'stock.ir',
+    `role client external
+role shop sequential {
+  init stock(3)
+  stock(n - 1) :+ stock(n), buy(), n >= 0
+  stock(n) :+ stock(n), !buy()
+}
+channel buy(): client -> shop
+invariant neverOwes now: stock(n) => n >= 0
+`,
+  );
+  const { status, out } = await runProcess(['prove', 'stock.ir', '--invariants']);
+  expect(status).toBe(3);
+  expect(out).toContain('neverOwes, at a shop with stock(-1)');
+  expect(out).toContain('stock.ir:4  stock(n - 1) :+ stock(n), buy(), n >= 0');
+  expect(out).toMatch(/Before +stock\(0\)\n +Input +buy\(\)\n +After +stock\(-1\)/);
+});

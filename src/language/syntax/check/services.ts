@@ -37,7 +37,8 @@ export function checkHiddenBuiltins({ program }: Log, { scope }: Unit): readonly
     ...program.functions.flatMap(({ body }) => body ?? []),
   ];
   const exempt = ['sign', 'verify', ...program.functions.map(({ name }) => name)];
-  return [...new Set(expressions.flatMap(callsIn))].flatMap((name) => {
+  // The decoder of the commands calls `single`.
+  return [...new Set(['single', ...expressions.flatMap(callsIn)])].flatMap((name) => {
     const hiding = exempt.includes(name) ? undefined : scope.functions.get(name);
     return hiding ? syntaxMessages.report('IR0206', hiding.name.span, { name }) : [];
   });

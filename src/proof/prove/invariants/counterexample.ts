@@ -3,21 +3,23 @@
  * statement, the clauses that brought them about, and the ticks around that. No run need reach it.
  */
 
+import { at, defined } from '../../../base/assert.ts';
 import { sortedBy } from '../../../base/order.ts';
 import { inboundChannels } from '../../../language/ir/schema.ts';
 import { variable } from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
-import type { Value } from '../../smt/instantiate/assignment.ts';
+import type { Environment, Value } from '../../smt/instantiate/assignment.ts';
 import { normalForm } from '../../smt/instantiate/normal-form.ts';
 import type { Structure } from '../../smt/instantiate/structure.ts';
 import { namedSort } from '../../smt/sort.ts';
+import { substitution } from '../../smt/substitute.ts';
 import type { Atom } from '../encode/relational.ts';
 import { orderByRank } from './axioms.ts';
 import { columnVariables } from './formulas.ts';
 import { unstableName } from './history.ts';
 import type { Goal } from './induction.ts';
 import { historyFact, type InductionStep } from './induction-step.ts';
-import { encodedRelation, sentName } from './role-clauses.ts';
+import { encodedRelation, type RoleClause, sentName } from './role-clauses.ts';
 import { everName } from './statement.ts';
 import type { Tick } from './tick.ts';
 
@@ -44,8 +46,8 @@ export interface InductionFailure {
 
 /** `goal` is about a tick, and `structure` is its counterexample. */
 export function describeFailure(goal: Goal, structure: Structure): InductionFailure {
-  const { statement, step, view } = goal;
-  if (step === null) throw new Error('a counterexample to induction has a tick');
+  const { statement, view } = goal;
+  const step = defined(goal.step ?? undefined, 'a counterexample to induction has a tick');
   const reader = new Reader(step, structure);
   const isOfOneTick = view.tick !== null;
   const hasPrevious = isOfOneTick && !structure.holds(step.begins, null);
@@ -162,11 +164,17 @@ class Reader {
     args: readonly Term[],
   ): readonly string[] {
     const clauses = this.#step.role[kind].get(name) ?? [];
-    return clauses.filter((each) => this.#holds(tick.derives(each, args))).map((each) => each.name);
+    // A constant in `args` may have the name of a variable of the clause.
+    const derives = (clause: RoleClause): boolean => {
+      const columns = columnVariables(clause.head.relation);
+      const values = substitution(columns.map((each, index) => [each, at(args, index)] as const));
+      return this.#holds(tick.derives(clause, columns), this.#structure.environmentOf(values));
+    };
+    return clauses.filter(derives).map((each) => each.name);
   }
 
-  #holds(formula: Formula): boolean {
-    return this.#structure.holds(normalForm(orderByRank(formula)), null);
+  #holds(formula: Formula, environment: Environment | null = null): boolean {
+    return this.#structure.holds(normalForm(orderByRank(formula)), environment);
   }
 
   /** The solver spreads its integers widely. They get small values with the same order and neighbours. */

@@ -58,7 +58,7 @@ export function hypothesisOf({ name }: Invariant): string {
 }
 
 export class Induction {
-  readonly candidates: readonly Candidate[];
+  candidates: readonly Candidate[];
   readonly history: History;
   readonly #program: Program;
   readonly #steps: readonly InductionStep[];
@@ -104,6 +104,11 @@ export class Induction {
       ...candidates.filter(({ step }) => step !== null),
       ...candidates.filter(({ step }) => step === null),
     ];
+  }
+
+  /** Makes a whole-run candidate the last one. The order must not change once a proof is under way. */
+  postpone(candidate: Candidate): void {
+    this.candidates = [...this.candidates.filter((each) => each !== candidate), candidate];
   }
 
   /** A candidate may assume those that precede it in the same tick. */

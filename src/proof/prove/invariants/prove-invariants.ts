@@ -13,6 +13,7 @@ import { variablesOf, WILDCARD } from '../../../language/ir/expression.ts';
 import { boundBy } from '../../../language/ir/pattern.ts';
 import type { Invariant, Program } from '../../../language/ir/program.ts';
 import { withoutEventualProperties } from '../../../language/ir/schema.ts';
+import { hasLattice } from '../../../language/ir/type.ts';
 import type { Obligation } from '../../smt/obligation.ts';
 import type { ObligationResult } from '../../smt/query-file.ts';
 import type { Solver } from '../../smt/solver.ts';
@@ -78,6 +79,7 @@ export async function proveInvariants(
   }
   const claims = program.invariants
     .filter(({ scope }) => scope === 'ever')
+    .filter((each) => !concludesMergedFact(program, each))
     .map((invariant) => ({ invariant, claim: claimOf(history, invariant) }))
     .sort((a, b) => a.claim.premises.length - b.claim.premises.length);
   const proved = claims.flatMap(({ invariant, claim }) => (outcomes.has(invariant) ? [claim] : []));
@@ -117,6 +119,16 @@ function whyUnsupported(program: Program, history: History, invariant: Invariant
     }
   }
   return null;
+}
+
+/** Induction on derivations takes a flushed fact to have been held, but a lattice may have merged it. */
+function concludesMergedFact({ roles }: Program, { conclusion }: Invariant): boolean {
+  const merged = roles
+    .flatMap(({ relations }) => relations)
+    .filter(({ durable, columns }) => durable && hasLattice(columns));
+  return conclusion.some(
+    (each) => each.kind === 'atom' && merged.some(({ name }) => name === each.atom.relation),
+  );
 }
 
 /** The encoding joins `over` with the body, which is right only for the variables of the group. */

@@ -7,15 +7,10 @@ import {
   type HeadArgument,
   plainArguments,
 } from '../../../language/ir/clause.ts';
-import {
-  type Expression,
-  substitute,
-  variable,
-  variablesOf,
-} from '../../../language/ir/expression.ts';
+import { renameInClause } from '../../../language/ir/edit.ts';
+import { type Expression, variable, variablesOf } from '../../../language/ir/expression.ts';
 import { variablesOfClause } from '../../../language/ir/names.ts';
 import type { Role } from '../../../language/ir/program.ts';
-import { mapClause } from '../../../language/replication/rewrite.ts';
 
 /** Returns equivalent clauses, if no sum overflows. */
 export function withSumsAsCounts(role: Role): readonly Clause[] {
@@ -34,7 +29,7 @@ function asCount(clause: Clause, { relation, args }: Atom, role: Role): Clause |
   const isGiven = role.initial.some((fact) => fact.relation === relation);
   if (definition?.kind !== 'now' || others.length > 0 || isGiven) return null;
   const apart = new Map(variablesOfClause(definition).map((name) => [name, variable(`${name}'`)]));
-  const { head, body } = mapClause(definition, { expression: (of) => substitute(of, apart) });
+  const { head, body } = renameInClause(definition, new Map(), apart);
   const count = head.args.at(-1);
   const group = plainArguments(head);
   const isCount =

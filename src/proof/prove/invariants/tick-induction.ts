@@ -63,6 +63,7 @@ export async function proveByTicks(
       solver,
       signal,
     );
+    await search.orderConsequences(invariants);
     await search.run();
     return search;
   };
@@ -94,7 +95,7 @@ function withInferred(proof: TickProof, inferred: ReadonlyMap<Invariant, TickPro
   };
 }
 
-export class Search {
+class Search {
   readonly induction: Induction;
   readonly #proved = new Map<Candidate, readonly Proved[]>();
   readonly #solver: Solver;
@@ -108,6 +109,18 @@ export class Search {
     this.#signal = signal;
     for (const each of induction.candidates)
       if (each.invariant.isAssumed) this.#proved.set(each, []);
+  }
+
+  /** Puts each invariant that follows from the others after them, so that it may assume them. */
+  async orderConsequences(invariants: readonly Invariant[]): Promise<void> {
+    const { induction } = this;
+    for (const each of induction.candidates.filter(({ invariant }) =>
+      invariants.includes(invariant),
+    )) {
+      const others = induction.candidates.filter((other) => other !== each);
+      const { kind } = await this.#check(each, induction.byConsequence(each, others));
+      if (kind === 'proved') induction.postpone(each);
+    }
   }
 
   async run(): Promise<void> {

@@ -92,7 +92,7 @@ export function cutOf(stay: number, move: number, forwards: number): Cut {
 }
 
 export function tableOf(roles: readonly RoleTable[]): PlanTable {
-  const space = { planNodes: () => [], viewOf: () => view };
+  const space = { planNodes: () => [], viewOf: () => view, roleOf: () => view.component.role };
   const searched = { base: program, space, roots: [] };
   return { searched, model: publishedModel, roles, path: null, counts: [], chosen: {} };
 }
