@@ -21,7 +21,7 @@ import {
 } from '../../language/syntax/load.ts';
 import { findDifferentPart } from '../../language/syntax/round-trip.ts';
 import type { Solver } from '../smt/solver.ts';
-import { claimBatching } from './batching.ts';
+import { claimQueues } from './batching.ts';
 import { claimBuckets, claimGroups } from './buckets.ts';
 import { checkInstances } from './instance/check.ts';
 import { Proof, type StepCertificate, withoutChecks } from './proof.ts';
@@ -49,7 +49,7 @@ export async function certifyDesign(
   const keysOf = (role: string): Keys => designOf(design, role)?.keys ?? {};
   for (const role of movable) claimBuckets(proof, after, role, keysOf(role.name));
   for (const parts of services) {
-    claimBatching(proof, after, parts);
+    claimQueues(proof, after, parts);
     if (parts.reads.length > 0) claimReadsKeepState(proof, after, parts);
   }
   for (const family of families) claimGroups(proof, after, family, keysOf(family.role));

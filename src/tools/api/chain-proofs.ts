@@ -118,10 +118,7 @@ function proofsFor(instances: Instances | undefined): readonly TemplateProof[] {
 }
 
 /** The links that the certificates of the steps establish, on the plan's own text. */
-function linksOfSteps(
-  { templates, logs }: Instances,
-  steps: readonly CheckedLink[],
-): readonly ChainLink[] {
+function linksOfSteps({ logs }: Instances, steps: readonly CheckedLink[]): readonly ChainLink[] {
   const design = steps.findLast(({ instances }) => instances !== undefined);
   const status = design?.status === 'certified' ? 'proved now' : 'not proved';
   const hasKeys = design?.checks.some(({ obligation }) => obligation.rule === 'partition');
@@ -135,11 +132,6 @@ function linksOfSteps(
       name: 'commands',
       status: 'checked now',
       claim: 'a request is decoded as it was sent',
-    },
-    templates.includes('batched') && {
-      name: 'batches',
-      status,
-      claim: 'their commands run unchanged and in order',
     },
     hasKeys && { name: 'keys', status, claim: 'requests with different keys are independent' },
   ];

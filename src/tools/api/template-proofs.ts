@@ -29,6 +29,13 @@ export interface TemplateProof {
 
 export const templateProofs: readonly TemplateProof[] = [
   {
+    name: 'batches',
+    template: 'batched',
+    claim: 'their commands run unchanged and in order',
+    positive: [],
+    text: '4c5de842607ee8daee23d5497695be4d56ca5b4caebf3e71808f03d1a0fdfcd0',
+  },
+  {
     name: 'replica',
     template: 'replica',
     claim: "checkpoints, restarts and transfers keep the role's state",

@@ -101,51 +101,6 @@ test('a key that separates the commands of an account is not certified', soak, a
   expect((await certify(loadService('accounts'), byClient)).status).not.toBe('certified');
 });
 
-/** Changes to `std/batched.ir`, which the checker's own expansion then has too. */
-const mutants: Readonly<Record<string, readonly [from: string, to: string]>> = {
-  'the replica starts each batch at its second element': [
-    'slice(xs, p - first, p - first + 1)',
-    'slice(xs, p - first + 1, p - first + 2)',
-  ],
-  'the replica leaves a batch before its last element': [
-    'p + 1 == first + size(xs)',
-    'p + 2 == first + size(xs)',
-  ],
-  'the replica executes the previous batch again': [
-    'step(p), origin(s, first),\n    unpacked(s, xs)',
-    'step(p), origin(s, first),\n    unpacked(_, xs)',
-  ],
-  'the replica skips a slot that has a batch': [
-    'skip(p) :- origin(s, p), vacant(s)',
-    'skip(p) :- origin(s, p), vacant(_)',
-  ],
-  'a growing batch drops the new command': ['grown(q, concat(b, p),', 'grown(q, b,'],
-  'a growing batch drops its earlier commands': ['grown(q, concat(b, p),', 'grown(q, p,'],
-  'the entry proposes another batch': [
-    'propose(x) :- stamped(x)',
-    'propose(Batch {queue: 0, sender: 0, probe: 0, leader: 0, commands: x.commands, reads: 1}) :- stamped(x)',
-  ],
-  'a command joins the batch of another queue': [
-    'piece(q, p), open(q, b, n)',
-    'piece(q, p), open(_, b, n)',
-  ],
-  'a full batch is dropped': ['grown(q, b, n), n >= batchSize', 'grown(q, b, n), n > batchSize'],
-  'a batch is repeated for another queue': [
-    'late(q, k), probing(q, n, b)',
-    'late(q, k), probing(_, n, b)',
-  ],
-  'the entry doubles a batch': ['commands: b,', 'commands: concat(b, b),'],
-};
-
-test.for(Object.entries(mutants))('Z3 does not certify that %s', soak, async ([, [from, to]]) => {
-  // Unlike Paxos, Raft has slots without a batch.
-  const read = withTemplateChange('batched', from, to);
-  const original = loadService('accounts', 'replicate all by raft tolerating 1', read);
-  const { status, problems } = await certify(original);
-  expect(status).not.toBe('certified');
-  expect(problems.join()).not.toContain('expansion');
-});
-
 const withMarkers = (reads: readonly string[]): Design => ({
   catalog: { isBatched: true, hasGroups: false, keys: null, reads },
 });

@@ -16,57 +16,78 @@ afterAll(() => solver.dispose());
 const templateText = (name: string): string =>
   readFileSync(join(root, `protocols/std/${name}.ir`), 'utf8');
 
-test.for([
-  [
-    'a replica unpacks the batch of any slot',
-    'batched',
+type Changes = Readonly<Record<string, readonly [from: string, to: string]>>;
+
+const ofBatches: Changes = {
+  'a replica unpacks the batch of any slot': [
     'origin(s, _), batch(s, b), !passes',
     'origin(s, _), batch(_, b), !passes',
-    'design',
   ],
-  [
-    'a growing batch drops its earlier commands',
-    'batched',
-    'grown(q, concat(b, p),',
-    'grown(q, p,',
-    'design',
+  'the replica starts each batch at its second element': [
+    'slice(xs, p - first, p - first + 1)',
+    'slice(xs, p - first + 1, p - first + 2)',
   ],
-  [
-    'changed keys are forgotten without a checkpoint',
-    'replica',
+  'the replica leaves a batch before its last element': [
+    'p + 1 == first + size(xs)',
+    'p + 2 == first + size(xs)',
+  ],
+  'the replica executes the previous batch again': [
+    'step(p), origin(s, first),\n    unpacked(s, xs)',
+    'step(p), origin(s, first),\n    unpacked(_, xs)',
+  ],
+  'the replica skips a slot that has a batch': [
+    'skip(p) :- origin(s, p), vacant(s)',
+    'skip(p) :- origin(s, p), vacant(_)',
+  ],
+  'a growing batch drops the new command': ['grown(q, concat(b, p),', 'grown(q, b,'],
+  'a growing batch drops its earlier commands': ['grown(q, concat(b, p),', 'grown(q, p,'],
+  'the entry proposes another batch': [
+    'propose(x) :- stamped(x)',
+    'propose(Batch {queue: 0, sender: 0, probe: 0, leader: 0, commands: x.commands, reads: 1}) :- stamped(x)',
+  ],
+  'a command joins the batch of another queue': [
+    'piece(q, p), open(q, b, n)',
+    'piece(q, p), open(_, b, n)',
+  ],
+  'a full batch is dropped': ['grown(q, b, n), n >= batchSize', 'grown(q, b, n), n > batchSize'],
+  'a batch is repeated for another queue': [
+    'late(q, k), probing(q, n, b)',
+    'late(q, k), probing(_, n, b)',
+  ],
+  'the entry doubles a batch': ['commands: b,', 'commands: concat(b, b),'],
+};
+
+const ofReplica: Changes = {
+  'changed keys are forgotten without a checkpoint': [
     'changed(k), !saving(k)',
     'changed(k), !report()',
-    'replica',
   ],
-  [
-    'a transfer accepts an incomplete chunk',
-    'replica',
+  'a transfer accepts an incomplete chunk': [
     'arrivals(k, size), !lags',
     'arrivals(_, size), !lags',
-    'replica',
   ],
-  [
-    'a restart loses stripe 0',
-    'replica',
-    'restore(), saved(_, x)',
-    'restore(), saved(b, x), b > 0',
-    'replica',
-  ],
-  ['a retry is executed again', 'sessions', 'last < id', 'last <= id', 'sessions'],
-  [
-    'the floor of forgotten clients is one too low',
-    'sessions',
-    'floors(id + 1)',
-    'floors(id)',
-    'sessions',
-  ],
-] as const)('no proof if %s', soak, async ([, template, from, to, link]) => {
+  'a restart loses stripe 0': ['restore(), saved(_, x)', 'restore(), saved(b, x), b > 0'],
+};
+
+const ofSessions: Changes = {
+  'a retry is executed again': ['last < id', 'last <= id'],
+  'the floor of forgotten clients is one too low': ['floors(id + 1)', 'floors(id)'],
+};
+
+const bugs = Object.entries({
+  batched: ofBatches,
+  replica: ofReplica,
+  sessions: ofSessions,
+}).flatMap(([template, changes]) =>
+  Object.entries(changes).map(([bug, [from, to]]) => ({ bug, template, from, to })),
+);
+
+test.for(bugs)('there is no proof if $bug', soak, async ({ template, from, to }) => {
   const text = templateText(template);
   expect(text).toContain(from);
-  const { refusal } = (await mutants.check(template, text.replace(from, to))) ?? {};
-  expect(refusal?.link).toBe(link);
+  const result = await mutants.check(template, text.replace(from, to));
   // The search must have found a counterexample, and not merely run out of its budget.
-  if (link !== 'design') expect(refusal?.reason).toContain('allow a counterexample');
+  expect(result?.refusal?.reason).toContain('allow a counterexample');
 });
 
 test.for([
