@@ -127,7 +127,7 @@ function withClauseTexts(
       const span = text?.spanOf(clause.id);
       if (text === undefined || span === undefined) return printClause(clause);
       const written = text.source.text.slice(span.start, span.end).replaceAll(/\s+/g, ' ');
-      return `${placeOfSpan(text.source, span)}  ${written}`;
+      return `${placeOfSpan(text.source, span)}: ${written}`;
     });
   return { ...failure, clauses: [...new Set(clauses)] };
 }

@@ -24,9 +24,9 @@ const synod = readFileSync(join(root, file), 'utf8');
 
 async function unproved(text: string, by = solver): Promise<readonly string[]> {
   const program = programOf({ name: file, text });
-  const proved = await proveByTicks(program, by);
+  const outcomes = await proveByTicks(program, by);
   return [...program.invariants, ...program.lemmas]
-    .filter((each) => !proved.has(each))
+    .filter((each) => outcomes.get(each)?.kind !== 'proved')
     .map(({ name }) => name);
 }
 

@@ -71,6 +71,6 @@ invariant neverOwes now: stock(n) => n >= 0
   const { status, out } = await runProcess(['prove', 'stock.ir', '--invariants']);
   expect(status).toBe(3);
   expect(out).toContain('neverOwes, at a shop with stock(-1)');
-  expect(out).toContain('stock.ir:4  stock(n - 1) :+ stock(n), buy(), n >= 0');
+  expect(out).toContain('stock.ir:4: stock(n - 1) :+ stock(n), buy(), n >= 0');
   expect(out).toMatch(/Before +stock\(0\)\n +Input +buy\(\)\n +After +stock\(-1\)/);
 });
