@@ -421,11 +421,9 @@ export class Buckets {
   }
 
   #moveSessions({ name, replies }: Sessions, tables: readonly Table[]): void {
-    const mergesLedger = this.#addRelation('mergesLedger', []);
-    const mergesSession = this.#addRelation('mergesSession', integers('s'));
     const existing: Record<string, string> = {
-      ...{ server: this.#role, mergesLedger, mergesSession },
-      ...shared(name, 'fresh', 'forgotten'),
+      server: this.#role,
+      ...shared(name, 'fresh', 'forgotten', 'mergesLedger', 'mergesSession'),
       ...shared(this.#handover, 'routed'),
       ...shared(this.#transfer, 'exporting', 'exports'),
     };
@@ -434,8 +432,6 @@ export class Buckets {
       existing[port] = row.name;
       existing[`leaving_${port}`] = this.#transfer(copyName('leaving', row));
       existing[`arriving_${port}`] = this.#transfer(copyName('arriving', row));
-      if (port === 'ledger') this.#carryUnless(row, mergesLedger);
-      else this.#carryUnless({ ...row, key: [0] }, mergesSession);
     }
     const binding = { existing, rows: { Reply: replies } };
     this.#instantiate('moved-sessions', binding);

@@ -40,7 +40,7 @@ export const templateProofs: readonly TemplateProof[] = [
     template: 'sessions',
     claim: 'a request runs at most once, and a retry gets its reply',
     positive: ['idsPerBlock', 'sessionsMax'],
-    text: 'd5b99ad14818c02d10709b5ba48b4aea297ba9d7c4dfc8ece01447192bcb801f',
+    text: '1457bc3784b971e829816d9b07f6c35880f760e7b2a3227fccdde2b595fe9ea0',
   },
 ];
 

@@ -112,19 +112,16 @@ function moveSessions(
   tables: readonly SessionTable[],
 ): void {
   const witness = assembly.take('instance');
-  const mergesLedger = assembly.declare(role, witness.names.get('mergesLedger'), []);
-  const mergesSession = assembly.declare(role, witness.names.get('mergesSession'), integers('s'));
   const ports: Record<string, string> = {
-    ...{ server: role, mergesLedger, mergesSession, routed: gate.handover('routed') },
-    ...sharedWith(sessions.name, ['fresh', 'forgotten']),
+    server: role,
+    routed: gate.handover('routed'),
+    ...sharedWith(sessions.name, ['fresh', 'forgotten', 'mergesLedger', 'mergesSession']),
     ...sharedWith(transfer, ['exporting', 'exports']),
   };
   for (const [port, table] of tables) {
     ports[port] = table.name;
     ports[`leaving_${port}`] = transfer('leaving', table);
     ports[`arriving_${port}`] = transfer('arriving', table);
-    if (port === 'ledger') carryUnless(assembly, role, { ...table, key: [] }, mergesLedger);
-    else carryUnless(assembly, role, { ...table, key: [0] }, mergesSession);
   }
   addTemplate(assembly, 'moved-sessions', witness, { ports, tables: { Reply: sessions.replies } });
 }
