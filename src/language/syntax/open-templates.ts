@@ -31,7 +31,9 @@ export function loadOpenTemplates(linked: Source): Result<OpenTemplates, readonl
     err({ reason: 'it is not linked' }),
   );
   if (errors.length > 0) return err(inSourceOrder(errors));
-  const items = withRolesMerged(ast.items);
+  // Two templates may have the same declaration.
+  const byText = groupBy(ast.items, ({ span }) => source.text.slice(span.start, span.end));
+  const items = withRolesMerged([...byText.values()].flatMap((same) => same.slice(0, 1)));
   const { program, spans, diagnostics } = checkUnit(source, { ...ast, items }, {});
   if (program === null) {
     return err(inLinkedText(inSourceOrder([...ast.diagnostics, ...diagnostics]), source));

@@ -32,8 +32,8 @@ export const templateProofs: readonly TemplateProof[] = [
     name: 'replica',
     template: 'replica',
     claim: "checkpoints, restarts and transfers keep the role's state",
-    positive: ['stripes'],
-    text: 'f2a17d3e52d4e1c5602ef0d1a740d85b3d389e91d95a77f4dbe9f63ea650fecf',
+    positive: ['stripes', 'bucketStripes'],
+    text: 'da9bfa9acd92ccd371178ae01bfc02dadb27c742130e17f71648d2cc6ac94af2',
   },
   {
     name: 'sessions',
@@ -41,6 +41,27 @@ export const templateProofs: readonly TemplateProof[] = [
     claim: 'a request runs at most once, and a retry gets its reply',
     positive: ['idsPerBlock', 'sessionsMax'],
     text: '1457bc3784b971e829816d9b07f6c35880f760e7b2a3227fccdde2b595fe9ea0',
+  },
+  {
+    name: 'handover',
+    template: 'handover',
+    claim: 'at most one group serves a bucket, with the latest state',
+    positive: [],
+    text: '6b98080d320b3e60b5f3039b423a9a660e9a36230ea79fde2c4f15657a726488',
+  },
+  {
+    name: 'transfer',
+    template: 'transfer',
+    claim: 'a move carries the rows of its range, and no others',
+    positive: [],
+    text: 'c77dca74b832102104590ede55ee942539f94240f8a206dea1e67df903610858',
+  },
+  {
+    name: 'moved-sessions',
+    template: 'moved-sessions',
+    claim: 'a request that ran before a move does not run after it',
+    positive: [],
+    text: '86a25c759025842f403ae1ddf9a76f0ef6b32b1cb8333a12a7808befdb331c8c',
   },
 ];
 

@@ -1,4 +1,4 @@
-/** Proves and model-checks the move, and catches each shortcut as a mutant. */
+/** Model-checks the move, and catches each shortcut as a mutant. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,40 +9,10 @@ import { root } from '../../support/files.ts';
 import { type Change, mutated } from '../../support/log-mutants.ts';
 import { programOf } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
-import { runProcess } from '../../tools/cli/support.ts';
 import { moveModel } from './support/move-model.ts';
 
 const pathOf = (name: string): string => join(root, 'protocols', name);
 const textOf = (name: string): string => readFileSync(pathOf(name), 'utf8');
-
-test('the proof has every clause of the templates that changes ownership', () => {
-  const clausesIn = (text: string): readonly string[] =>
-    text
-      .replace(/\n {4}/g, ' ')
-      .split('\n')
-      .filter((line) => /^( {2}init | {2}\w.* :[-+] )/.test(line));
-  const headOf = (clause: string): string => /(\w+)\(/.exec(clause)?.[1] ?? '';
-  const proof = textOf('moves/ownership.ir');
-  const blocks = [...proof.matchAll(/\/\/ From (\S+):\n(.*?)\n\n/gs)];
-  expect(blocks).toHaveLength(2);
-  for (const [, template = '', block = ''] of blocks) {
-    const heads = clausesIn(block).map(headOf);
-    // A restoration is no move, and replaces the state on purpose.
-    const real = clausesIn(textOf(template)).filter(
-      (each) => heads.includes(headOf(each)) && !/updates?\(/.test(each),
-    );
-    expect(clausesIn(block)).toEqual(real);
-  }
-  expect(proof).toContain(
-    /enum Phase.*?\n\nrole/s.exec(textOf('std/handover.ir'))?.[0].replace(/\n\nrole$/, ''),
-  );
-});
-
-test('Z3 proves that one group serves a bucket, with the latest state', soak, async () => {
-  const { status, out } = await runProcess(['prove', pathOf('moves/ownership.ir'), '--invariants']);
-  expect(out).toMatch(/^\[ok\] (\d+) of \1 declared/);
-  expect(status).toBe(0);
-});
 
 test('the model is made of the present templates', async () => {
   await expect(moveModel()).toMatchFileSnapshot(pathOf('moves/transfer.ir'));
