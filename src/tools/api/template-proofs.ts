@@ -54,7 +54,7 @@ export const templateProofs: readonly TemplateProof[] = [
     template: 'handover',
     claim: 'at most one group serves a bucket, with the latest state',
     positive: [],
-    text: '6b98080d320b3e60b5f3039b423a9a660e9a36230ea79fde2c4f15657a726488',
+    text: 'e7bce6084644b122b1cb9db9e0f1d0c5a488721fb002acb1dccdbb6f7ddca619',
   },
   {
     name: 'transfer',
