@@ -82,11 +82,17 @@ export function proofSource({ name }: Pick<TemplateProof, 'name'>): Source {
 
 /** Checks whether a linked text imports a template by its path, as only the proof of one does. */
 export function isTemplateProof(source: Source): boolean {
-  return filesOf(source).some(({ path }) => /\/std\/[\w-]+\.ir$/.test(path));
+  return filesOf(source).some(({ path }) => isImportedTemplate(path));
 }
 
-export function templateRecord({ text }: Source): ProofRecord {
-  return { text: sha256(text), overridden: [] };
+function isImportedTemplate(path: string): boolean {
+  return /\/std\/[\w-]+\.ir$/.test(path);
+}
+
+/** A template that is a service links a log and further templates, but the proof reads only its imports. */
+export function templateRecord(source: Source): ProofRecord {
+  const read = filesOf(source).filter(({ path }) => path === '' || isImportedTemplate(path));
+  return { text: sha256(read.map(({ start, end }) => source.text.slice(start, end)).join('\n')), overridden: [] };
 }
 
 export function isRecorded(proof: TemplateProof, localRecords: readonly string[] = []): boolean {

@@ -48,7 +48,7 @@ export function checkTextMutant(text: string): MutantResult | null {
 /** Returns the proof of a template, on a changed text of it. Is null if the proof does not import it. */
 function proofWith(proof: TemplateProof, template: string, text: string): Source | null {
   const source = proofSource(proof);
-  const file = filesOf(source).find(({ path }) => path.endsWith(`std/${template}.ir`));
+  const file = filesOf(source).find(({ path }) => path.endsWith(`/std/${template}.ir`));
   if (file === undefined) return null;
   return { ...source, text: source.text.slice(0, file.start) + text + source.text.slice(file.end) };
 }
