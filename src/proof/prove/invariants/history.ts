@@ -146,14 +146,15 @@ function flushClause(relation: string, width: number): Clause {
 /** Translates the clauses of a role to history clauses, in which the first column is the node. */
 class HistoryTranslator {
   readonly #role: Role;
-  readonly #base: string;
+  /** States that `me` is a member of the role. */
+  readonly #me: Atom;
   readonly #kinds: (name: string) => Visible['kind'];
   readonly #nameOf: (relation: string) => string;
 
   constructor(program: Program, role: Role, nameOf: (relation: string) => string) {
     const visible = visibleIn(program, role);
     this.#role = role;
-    this.#base = baseRole(program, role.name);
+    this.#me = { relation: baseRole(program, role.name), args: [variable('me')], at: null };
     this.#kinds = (name) => visible.get(name)?.kind ?? 'relation';
     this.#nameOf = (name) => {
       const found = visible.get(name);
@@ -171,10 +172,9 @@ class HistoryTranslator {
       args: [plain(at), ...args.map((arg) => this.#argument(arg))],
       destination: null,
     };
-    const me: Atom = { relation: this.#base, args: [variable('me')], at: null };
     const body = clause.body.flatMap((literal) => this.#literal(literal));
     const id = clause.id.includes('.') ? clause.id : `${this.#role.name}: ${clause.id}`;
-    return { ...clause, id, kind: 'now', head, body: [{ kind: 'atom', atom: me }, ...body] };
+    return { ...clause, id, kind: 'now', head, body: [{ kind: 'atom', atom: this.#me }, ...body] };
   }
 
   #literal(literal: Literal): readonly Literal[] {
@@ -201,7 +201,9 @@ class HistoryTranslator {
     if (arg.kind === 'plain') return plain(meAsVariable(arg.value));
     const of = arg.of.map(meAsVariable);
     if (arg.kind === 'index' || arg.fallback === null) return { ...arg, of };
-    const over = this.#located(arg.fallback.over);
+    // The history has no timers, so one may have fired at any member.
+    const isTimer = this.#kinds(arg.fallback.over.relation) === 'timer';
+    const over = isTimer ? this.#me : this.#located(arg.fallback.over);
     return { ...arg, of, fallback: { value: meAsVariable(arg.fallback.value), over } };
   }
 
