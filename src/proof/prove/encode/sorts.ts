@@ -33,6 +33,9 @@ export function sortOf(type: Type): Sort {
   }
 }
 
+/** The name of the function that `coerce` applies. */
+export const COERCION = 'as a value of';
+
 /**
  * Coerces a term to a sort through an uninterpreted function, if the sorts differ. This is needed
  * where a lattice column is used as a value of its element type, and for `[]`, which has no type. A
@@ -42,7 +45,7 @@ export function coerce(of: Term, sort: Sort): Term {
   if (sameSort(of.sort, sort)) return of;
   const length = of.sort.kind === 'datatype' ? of.sort.items.length : -1;
   if (sort.kind !== 'datatype' || sort.items.length !== length) {
-    return uninterpreted('as a value of', [of], sort);
+    return uninterpreted(COERCION, [of], sort);
   }
   return smt.tuple(
     sort,

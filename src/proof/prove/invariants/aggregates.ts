@@ -4,6 +4,7 @@ import { at } from '../../../base/assert.ts';
 import { sha256 } from '../../../base/digest.ts';
 import type { Relation } from '../../../language/ir/program.ts';
 import {
+  add,
   and,
   atMost,
   equal,
@@ -99,7 +100,7 @@ function valueAxioms(
   ];
 }
 
-/** Each value has a distinct rank below the number of values. */
+/** Each value has a distinct rank below the number of values, and the ranks have no gaps. */
 function indexAxioms(aggregation: Aggregation, aggregate: Aggregate): readonly Formula[] {
   const { clause, body, result, label } = aggregation;
   const element = elementOf(aggregate.of);
@@ -113,7 +114,23 @@ function indexAxioms(aggregation: Aggregation, aggregate: Aggregate): readonly F
     atMost(integer(0), rank),
     less(rank, sizeOf(setOf([]))),
   ]);
-  return [hasDerivation(aggregation, ranked), forAllOf(clause, implies(body, isRank)), ...laws];
+  const columns = columnVariables(clause.head.relation);
+  const column = clause.head.args.indexOf(at(aggregate.results, 0));
+  const own = at(columns, column);
+  const others = columns.map((each) => variable(`other ${each.name}`, each.sort));
+  const hasPrevious = implies(
+    and([result(columns), less(integer(0), own)]),
+    exists(
+      others.toSpliced(column, 1),
+      result(others.map((each, index) => (index === column ? add([own, integer(-1)]) : each))),
+    ),
+  );
+  return [
+    hasDerivation(aggregation, ranked),
+    forAllOf(clause, implies(body, isRank)),
+    forall(columns, hasPrevious),
+    ...laws,
+  ];
 }
 
 function headWith({ head }: Clause, { results }: Aggregate, values: readonly Term[]) {

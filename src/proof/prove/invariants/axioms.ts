@@ -13,21 +13,24 @@ import {
   apply,
   atMost,
   equal,
+  falsity,
+  field,
   forall,
   implies,
   integer,
   less,
+  or,
   truth,
   variable,
 } from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
 import { collectDeclarations } from '../../smt/smtlib/declaration.ts';
-import { type FunctionSymbol, intSort, namedSort, symbolKey } from '../../smt/sort.ts';
+import { type FunctionSymbol, intSort, namedSort, sameSort, symbolKey } from '../../smt/sort.ts';
 import { rebuild } from '../../smt/substitute.ts';
 import { encodeExpression, type Scope } from '../encode/clause.ts';
 import { isOrder } from '../encode/order-axioms.ts';
 import { type NamedFormula, numbered, type Relation } from '../encode/relational.ts';
-import { uninterpreted } from '../encode/sorts.ts';
+import { COERCION, uninterpreted } from '../encode/sorts.ts';
 import { quorumIntersection } from './cardinality.ts';
 import { columnVariables } from './formulas.ts';
 import { historyFact } from './induction-step.ts';
@@ -89,6 +92,12 @@ function lawsOf(symbol: FunctionSymbol): readonly Formula[] {
   switch (symbol.name) {
     case RANK:
       return [forall(args, equal(uninterpreted('at rank', [value], first.sort), first))];
+    case COERCION: {
+      // `[]` has no type until it is coerced.
+      const empty = apply(symbol, [uninterpreted(LIST, [], first.sort)]);
+      const isList = value.sort.kind === 'named' && value.sort.name.startsWith('list<');
+      return isList ? [equal(uninterpreted('size', [empty], intSort), integer(0))] : [];
+    }
     case '%':
       return [
         forall(
@@ -116,6 +125,17 @@ export const orderByRank: (term: Term) => Term = memoized((term: Term) => {
     return args.every((arg, index) => arg === term.args[index])
       ? term
       : rebuild(term.operator, args, term.sort);
-  const rank = (index: number): Term => uninterpreted(RANK, [at(args, index)], intSort);
-  return less(rank(0), rank(1));
+  return isRankedBelow(at(args, 0), at(args, 1));
 });
+
+/** Tuples compare lexicographically. */
+function isRankedBelow(left: Term, right: Term): Formula {
+  const { sort } = left;
+  if (sort.kind === 'int') return less(left, right);
+  const rank = (of: Term): Term => uninterpreted(RANK, [of], intSort);
+  if (sort.kind !== 'datatype' || !sameSort(sort, right.sort)) return less(rank(left), rank(right));
+  return sort.items.reduceRight((byRest: Formula, _, index) => {
+    const [one, other] = [field(left, index), field(right, index)];
+    return or([isRankedBelow(one, other), and([equal(one, other), byRest])]);
+  }, falsity);
+}
