@@ -57,19 +57,27 @@ export interface View {
 }
 
 /** Translates a statement to a closed formula. */
-export function statementFormula(statement: Statement, { tick, until, except }: View): Formula {
+export function statementFormula(statement: Statement, view: View): Formula {
   const { premise, conclusion, counted } = statement;
-  const read = (atom: Atom, horizon: Horizon): Formula => {
-    const isOfHistory = everName(atom.relation.name) !== null;
-    return isOfHistory ? pastFact(horizon, atom) : (tick?.atom(atom) ?? truth);
-  };
-  const readPremise = (atom: Atom, index: number) => read(atom, except?.get(index) ?? until);
-  const given = conjunctionFormula(premise, readPremise, { tick, until });
-  const concluded = conjunctionFormula(conclusion, (atom) => read(atom, until), { tick, until });
+  const { tick, until } = view;
+  const given = premiseFormula(statement, view);
+  const concluded = conjunctionFormula(conclusion, (atom) => factIn(tick, until, atom), view);
   const sizes = substitution(
     counted === null ? [] : [[counted.number, sizeOf(countedSet(counted, until))] as const],
   );
   return forAllOf(premise, implies(given, existsOf(conclusion, substitute(concluded, sizes))));
+}
+
+/** Translates the premise of a statement, whose variables stay free. */
+export function premiseFormula({ premise }: Statement, view: View): Formula {
+  const { tick, until, except } = view;
+  const read = (atom: Atom, index: number) => factIn(tick, except?.get(index) ?? until, atom);
+  return conjunctionFormula(premise, read, view);
+}
+
+function factIn(tick: Tick | null, until: Horizon, atom: Atom): Formula {
+  const isOfHistory = everName(atom.relation.name) !== null;
+  return isOfHistory ? pastFact(until, atom) : (tick?.atom(atom) ?? truth);
 }
 
 function conjunctionFormula(
@@ -269,7 +277,9 @@ export class InductionStep {
       laws.push(implies(and([before.kept(name, args), not(startsEmpty), isRolledBack]), kept));
     }
     const closed = laws.map((law) => forall(args, law));
-    return defining(`now kept ${name}`, ['+', '-'], closed).map(deferred);
+    return defining({ predicate: `now kept ${name}`, relation: name }, ['+', '-'], closed).map(
+      deferred,
+    );
   }
 
   /** States what the current tick shows about the history before it. */
@@ -278,10 +288,12 @@ export class InductionStep {
     const producer = this.#producerOf(relation.name);
     const isOnlyHolder = producer?.isHeld === true && this.#isOnlyHolder(relation.name);
     const wasHeld = historyFact('once', { relation, args });
-    return this.#historyAxioms(relation, 'until now', [
-      isOnlyHolder ? implies(wasHeld, producer.isExclusive(args)) : truth,
-      this.#arrives(relation, this.now, 'once'),
-    ]);
+    return [
+      ...this.#historyAxioms(relation, 'once', '+', [
+        isOnlyHolder ? implies(wasHeld, producer.isExclusive(args)) : truth,
+      ]),
+      ...this.#historyAxioms(relation, 'once', '-', [this.#arrives(relation, this.now, 'once')]),
+    ];
   }
 
   /** States how the current tick extends the history of a relation. */
@@ -289,11 +301,15 @@ export class InductionStep {
     const args = columnVariables(relation);
     const at = (until: Horizon): Formula => historyFact(until, { relation, args });
     const happens = this.#producerOf(relation.name)?.happens(this.now, args) ?? falsity;
-    return this.#historyAxioms(relation, 'now', [
-      implies(at('once'), at('by now')),
-      this.#records(relation, this.now, 'by now'),
-      implies(at('by now'), or([at('once'), happens])),
-    ]);
+    return [
+      ...this.#historyAxioms(relation, 'by now', '-', [
+        implies(at('once'), at('by now')),
+        this.#records(relation, this.now, 'by now'),
+      ]),
+      ...this.#historyAxioms(relation, 'by now', '+', [
+        implies(at('by now'), or([at('once'), happens])),
+      ]),
+    ];
   }
 
   /** Checks that the role is one sequential process, and that no other role has a relation of this name. */
@@ -313,23 +329,31 @@ export class InductionStep {
     const isOwn = and([at('once'), producer?.isExclusive(args) ?? falsity]);
     const hasOrigin = implies(isOwn, and([not(this.begins), or([at('earlier'), happened])]));
     return [
-      ...this.#historyAxioms(relation, 'before', [
+      ...this.#historyAxioms(relation, 'once', '-', [
         implies(at('earlier'), at('once')),
         or([this.begins, this.#records(relation, this.before, 'once')]),
+      ]),
+      ...this.#historyAxioms(relation, 'earlier', '-', [
         this.#arrives(relation, this.before, 'earlier'),
       ]),
-      ...this.#historyAxioms(relation, 'of this node', [hasOrigin]).map(deferred),
+      ...this.#historyAxioms(relation, 'once', '+', [hasOrigin]).map(deferred),
     ];
   }
 
+  /** Closes laws that justify (`+`) or derive (`-`) the history of a relation up to a horizon. */
   #historyAxioms(
     relation: Relation,
-    when: string,
+    until: Horizon,
+    sign: '+' | '-',
     laws: readonly Formula[],
-  ): readonly NamedFormula[] {
+  ): readonly Axiom[] {
     const variables = columnVariables(relation);
     const closed = laws.map((law) => forAllOf({ variables }, law));
-    return numbered(`history of ${relation.name} ${when}`, closed);
+    return defining(
+      { predicate: `${until} ${relation.name}`, relation: relation.name },
+      [sign],
+      closed,
+    );
   }
 
   /** States that the facts which a tick holds or sends are in the history from then on. */

@@ -236,7 +236,7 @@ export class Induction {
     });
     const statement = withConstants(candidate.statement);
     const goal = orderByRank(statementFormula(statement, view));
-    const given = sliceFor(goal, [...known, ...counting]);
+    const given = sliceFor(goal, [...known, ...counting]).map((each) => ({ ...each, distance: 0 }));
     const laws = builtinAxioms([goal, ...given.map(({ formula }) => formula)]);
     return [{ hypotheses: [...given, ...laws], goal, statement, view, step }];
   }

@@ -45,7 +45,11 @@ export class Origins {
       .filter(({ name }) => this.names.has(name) && clauses.has(name) && !messages.has(name))
       .filter(({ name }) => !this.#isRecursive(name))
       .flatMap((each) =>
-        defining(`${until} ${each.name}`, ['+'], this.#origin(encodedRelation(each), holds)),
+        defining(
+          { predicate: `${until} ${each.name}`, relation: each.name },
+          ['+'],
+          this.#origin(encodedRelation(each), holds),
+        ),
       );
   }
 

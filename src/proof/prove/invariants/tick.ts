@@ -50,7 +50,12 @@ export class Tick {
 
   /** States that the fact holds in this tick. For a channel, the message arrives or is sent. */
   holds(name: string, args: readonly Term[]): Formula {
-    return predicate(`${this.#label} ${name}`, args);
+    return predicate(this.symbolOf(name), args);
+  }
+
+  /** Returns the name of the predicate for `holds`. */
+  symbolOf(name: string): string {
+    return `${this.#label} ${name}`;
   }
 
   /** States that the tick starts with the fact, from the previous tick or from disk. */
@@ -113,7 +118,7 @@ export class Tick {
       this.#role.next.has(name) ? this.kept(name, args) : falsity,
       ...initial.map((each) => and([starts, equalAll(args, each.args)])),
     ]);
-    return this.#define(declared, `${this.#label} ${name}`, this.#role.now.get(name) ?? [], {
+    return this.#define(declared, this.symbolOf(name), this.#role.now.get(name) ?? [], {
       given,
       laws: (derived) => [
         forall(
@@ -158,10 +163,18 @@ export class Tick {
         ? forAllOf(clause, implies(this.body(clause), derived(clause.head.args)))
         : forall(args, implies(this.#result(clause, args), derived(args)));
     return [
-      ...defining(unmerged, ['+'], [forall(args, implies(derived(args), origins))]),
-      ...defining(unmerged, ['-'], [...laws(derived), ...clauses.map(derives)]),
       ...defining(
-        symbol,
+        { predicate: unmerged, relation: declared.name },
+        ['+'],
+        [forall(args, implies(derived(args), origins))],
+      ),
+      ...defining(
+        { predicate: unmerged, relation: declared.name },
+        ['-'],
+        [...laws(derived), ...clauses.map(derives)],
+      ),
+      ...defining(
+        { predicate: symbol, relation: declared.name },
         ['+', '-'],
         [
           ...clauses.flatMap((clause) => this.#aggregateAxioms(clause)),

@@ -21,6 +21,7 @@ export interface Axiom {
   /** True if an instance has the flag. Any other flag is simply assumed. */
   readonly isNested: boolean;
   readonly isDeferred?: boolean;
+  readonly distance?: number;
 }
 
 export interface Instance {

@@ -25,6 +25,8 @@ export interface Hypothesis {
   readonly formula: Formula;
   /** True if it opens a large part of the search that many goals do not need. It is tried late. */
   readonly isDeferred?: boolean;
+  /** The number of definitions between it and the goal. Near hypotheses are tried first. */
+  readonly distance?: number;
 }
 
 export interface Query {
@@ -74,8 +76,8 @@ export async function refute(
   rlimit: number,
 ): Promise<Answer> {
   const negated = axiomOf(GOAL, normalForm(goal, false));
-  const axioms = hypotheses.flatMap(({ name, formula, isDeferred = false }) =>
-    conjunctsOf(formula).map((part) => ({ ...axiomOf(name, part), isDeferred })),
+  const axioms = hypotheses.flatMap(({ name, formula, isDeferred = false, distance = 0 }) =>
+    conjunctsOf(formula).map((part) => ({ ...axiomOf(name, part), isDeferred, distance })),
   );
   const instances = new Instances();
   const violations = new Violations([negated, ...axioms], instances);

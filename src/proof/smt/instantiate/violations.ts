@@ -19,6 +19,8 @@ const depthMax = 12;
 const usesPerCost = 4;
 
 const deferralCost = 8;
+/** The cost of each definition between an axiom and the goal, after the first. */
+const distanceCost = 3;
 
 interface Violation {
   readonly axiom: Axiom;
@@ -37,7 +39,7 @@ export class Violations {
   readonly #instances: Instances;
   /** The keys of the instances that the solver has. */
   readonly #added = new Map<Axiom, Set<string>>();
-  /** Deferral ends with the first deferred instance. */
+  /** Deferral ends with the first deferred instance that is more than a constraint. */
   #defers = true;
   readonly #uses = new Map<Formula, number>();
 
@@ -67,7 +69,7 @@ export class Violations {
         this.#added.set(axiom, keys.add(key));
         const instance = this.#instances.add(axiom, terms, depth);
         this.#uses.set(axiom.formula, (this.#uses.get(axiom.formula) ?? 0) + 1);
-        if (axiom.isDeferred) this.#defers = false;
+        if (axiom.isDeferred && addsFacts(axiom.formula)) this.#defers = false;
         added.push(instance);
         if (!structure.extend(instance)) conflicting.add(axiom);
       }
@@ -115,7 +117,11 @@ export class Violations {
 }
 
 /** Ranks an instance, in units of depth. The figures were tuned on the proofs in `protocols`. */
-function costOf({ formula }: Axiom, terms: ReadonlyMap<string, Term>, depth: number): number {
+function costOf(
+  { formula, distance = 0 }: Axiom,
+  terms: ReadonlyMap<string, Term>,
+  depth: number,
+): number {
   // A broadcast to one member is mostly enough.
   const isBeyondSample =
     isUniversal(formula) &&
@@ -123,7 +129,7 @@ function costOf({ formula }: Axiom, terms: ReadonlyMap<string, Term>, depth: num
       ({ args, sample }) => sample && terms.get(keyOf(at(args, 0))) !== sample,
     );
   const own = hasWitnesses(formula) ? depth : Math.max(0, depth - 3);
-  return own + (isBeyondSample ? 5 : 0);
+  return own + distanceCost * Math.max(0, distance - 1) + (isBeyondSample ? 5 : 0);
 }
 
 /** Returns the tables in which a new row can give a formula a new failing instance. */
