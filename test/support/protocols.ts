@@ -121,7 +121,7 @@ export function protocolMutants(): readonly ProtocolMutant[] {
 }
 
 function withoutLemmas(text: string): string {
-  return text.replaceAll(/^lemma .*\n(?:[ \t]+.*\n)*/gm, '');
+  return text.replaceAll(/^(?:lemma|ghost) .*\n(?:[ \t]+.*\n)*/gm, '');
 }
 
 function readMutant(file: string): ProtocolMutant {

@@ -230,6 +230,16 @@ export interface Invariant {
   readonly counted?: Counted;
   /** Marks a lemma that proofs use without proving it. */
   readonly isAssumed?: true;
+  /** The only other lemmas and invariants that the proof of this lemma may use. */
+  readonly uses?: readonly string[];
+  /** Marks a lemma that is a clause of a ghost relation. Its conclusion is the head. */
+  readonly ghost?: Ghost;
+}
+
+/** A relation that only lemmas read. It is never computed, and has the name of its clauses. */
+export interface Ghost {
+  readonly role: string;
+  readonly columns: readonly Column[];
 }
 
 /**

@@ -161,6 +161,10 @@ export interface InvariantItem {
   readonly counted?: Counted;
   /** A lemma that starts with `assume`. */
   readonly isAssumed?: true;
+  /** The names after `by`. */
+  readonly uses?: readonly Name[];
+  /** The heading of a lemma that starts with `ghost`. */
+  readonly ghost?: { readonly role: Name; readonly columns: readonly SurfaceColumn[] };
   readonly span: Span;
 }
 

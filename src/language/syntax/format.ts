@@ -33,7 +33,7 @@ import {
   timerPieces,
 } from '../ir/print/declaration.ts';
 import { type Pieces, withSuffix } from '../ir/print/layout.ts';
-import { implicationPieces } from '../ir/print/program.ts';
+import { ghostPieces, implicationPieces } from '../ir/print/program.ts';
 import type {
   Ast,
   ChannelItem,
@@ -161,8 +161,22 @@ function itemPieces(item: PlainItem): Pieces {
           method,
         }),
     )
-    .with({ kind: 'invariant' }, { kind: 'lemma' }, ({ kind, name, ...implication }) =>
-      implicationPieces(kind, { ...implication, name: name.text }),
+    .with(
+      { kind: 'invariant' },
+      { kind: 'lemma' },
+      ({ kind, name, ghost, uses, ...implication }) =>
+        ghost === undefined
+          ? implicationPieces(kind, {
+              ...implication,
+              name: name.text,
+              ...(uses && { uses: uses.map(({ text }) => text) }),
+            })
+          : ghostPieces(
+              name.text,
+              ghost.columns.map(columnText),
+              ghost.role.text,
+              implication.body,
+            ),
     )
     .exhaustive();
 }

@@ -9,6 +9,7 @@ import { type Expression, subexpressions } from '../../language/ir/expression.ts
 import { accessedField, type Field, isNamedCall, recordParts } from '../../language/ir/notation.ts';
 import { selectorsOf } from '../../language/ir/schema.ts';
 import type {
+  InvariantItem,
   Item,
   Name,
   RoleItem,
@@ -73,11 +74,22 @@ export function membersOf({ scope }: Namespace, type: string | null | undefined)
 }
 
 /** Returns what `name(..)` refers to in a role, or outside all roles if `role` is null. */
-export function callees({ scope }: Namespace, role: string | null, name: string): readonly Name[] {
+export function callees(namespace: Namespace, role: string | null, name: string): readonly Name[] {
+  const { scope } = namespace;
+  if (role === null && scope.ghosts.has(name)) return claimsNamed(namespace, name);
   const tables = role === null ? [...scope.locals.values()] : [scope.locals.get(role)];
   const locals = tables.flatMap((table) => table?.get(name)?.name ?? []);
   const global = scope.channels.get(name) ?? scope.roles.get(name) ?? scope.functions.get(name);
   return locals.length > 0 || global === undefined ? locals : [global.name];
+}
+
+/** Returns the invariant or the lemma of this name, or the declarations of a ghost. */
+function claimsNamed({ items }: Namespace, name: string): readonly Name[] {
+  return items.flatMap((item) =>
+    (item.kind === 'invariant' || item.kind === 'lemma') && item.name.text === name
+      ? item.name
+      : [],
+  );
 }
 
 /** Atoms bind variables before assignments do, and both before the literals that only use them. */
@@ -107,6 +119,23 @@ class Indexer {
       this.#declare('type', log.payload, log.payload.span, null);
     }
     for (const item of items) this.#item(item);
+  }
+
+  #invariant(item: InvariantItem): void {
+    if (item.ghost !== undefined) {
+      this.#columns(item.name, item.ghost.columns, []);
+      this.#roleName(item.ghost.role);
+    }
+    for (const { text, span } of item.uses ?? [])
+      this.#refer(span, claimsNamed(this.#namespace, text));
+    this.#literals(item.body);
+    if (item.counted !== undefined) {
+      this.#value(item.counted.variable, this.#leading(item.counted, item.counted.variable));
+      this.#literals(item.counted.body);
+      this.#expressions(item.counted.of);
+    }
+    // The head of a ghost is made from its columns, and has no text of its own.
+    if (item.ghost === undefined) this.#literals(item.conclusion);
   }
 
   #item(item: Item): void {
@@ -147,13 +176,7 @@ class Indexer {
         break;
       case 'invariant':
       case 'lemma':
-        this.#literals(item.body);
-        if (item.counted !== undefined) {
-          this.#value(item.counted.variable, this.#leading(item.counted, item.counted.variable));
-          this.#literals(item.counted.body);
-          this.#expressions(item.counted.of);
-        }
-        this.#literals(item.conclusion);
+        this.#invariant(item);
         break;
       case 'history':
         for (const { call, reply, key, value } of item.operations) {

@@ -152,6 +152,9 @@ const rows: readonly Row[] = [
   // Invariants, history and workload.
   ['IR0601', '!r(x)', 'invariant i: s(x), !r(x) => false\n~ r(x) :+ r(x)'],
   ['IR0601', 'ever s(x)', 'invariant i now: r(x) => ever s(x)\n~ r(x) :+ r(x)'],
+  ['IR0601', '!g(x)', 'ghost g(x: int) of a: r(x), !g(x)\n~ r(x) :+ r(x)'],
+  ['IR0603', 'g', 'ghost g(x: int) of a: r(x)\ninvariant i: g(_) => false\n~ r(x) :+ r(x)'],
+  ['IR0615', 'k', 'lemma l: r(_) => false by (k)\n~ r(x) :+ r(x)'],
   ['IR0601', 'c(x)', 'channel c(x: int): a -> a\neventually e: r(x) => c(x)\n~ r(x) :+ r(x)'],
   ['IR0602', 'p', '~ r(x) :+ r@p(x)'],
   ['IR0603', 'q', 'invariant i: q(x) => x > 1\n~ r(x) :+ r(x)'],

@@ -61,7 +61,7 @@ export function printProgram(program: Program): string {
     ...roles,
     program.channels.flatMap((channel) => fill(printedChannel(channel), 0)),
     program.invariants.flatMap((each) => fill(implicationPieces('invariant', each), 0)),
-    program.lemmas.flatMap((each) => fill(implicationPieces('lemma', each), 0)),
+    program.lemmas.flatMap((each) => fill(lemmaPieces(each), 0)),
     historyLines(program),
     program.workload === null ? [] : workloadLines(program.workload),
   ];
@@ -139,13 +139,36 @@ function flagTexts(flags: ChannelFlags): readonly string[] {
 /** Returns the pieces of an invariant or a lemma: `invariant name: body => conclusion`. */
 export function implicationPieces(
   kind: 'invariant' | 'lemma',
-  { name, scope, body, conclusion, counted, isAssumed }: Invariant,
+  { name, scope, body, conclusion, counted, isAssumed, uses }: Omit<Invariant, 'ghost'>,
 ): Pieces {
   const [first, ...rest] = bodyPieces(conclusion);
   const word = isAssumed ? 'assume' : kind;
   const start = `${scope === 'eventually' ? scope : word} ${name}${scope === 'now' ? ' now' : ''}:`;
   const where = counted === undefined ? [] : countedPieces(counted);
-  return [start, ...bodyPieces(body), `=> ${first ?? ''}`, ...rest, ...where];
+  return [start, ...bodyPieces(body), `=> ${first ?? ''}`, ...rest, ...where, ...usesPieces(uses)];
+}
+
+/** Keeps the list on one line if it fits. */
+function usesPieces(uses: readonly string[] | undefined): readonly string[] {
+  if (uses === undefined) return [];
+  const text = `by (${uses.join(', ')})`;
+  return text.length <= 90 ? [text] : text.split(/(?<=,) /);
+}
+
+function lemmaPieces(lemma: Invariant): Pieces {
+  const { name, ghost, body } = lemma;
+  if (ghost === undefined) return implicationPieces('lemma', lemma);
+  return ghostPieces(name, ghost.columns.map(columnText), ghost.role, body);
+}
+
+/** Returns the pieces of `ghost name(columns) of role: body`. */
+export function ghostPieces(
+  name: string,
+  columns: readonly string[],
+  role: string,
+  body: Invariant['body'],
+): Pieces {
+  return [`ghost ${name}(${columns.join(', ')}) of ${role}:`, ...bodyPieces(body)];
 }
 
 function countedPieces({ variable, of, body }: Counted): Pieces {

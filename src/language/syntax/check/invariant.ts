@@ -58,6 +58,22 @@ export function invariantNames(context: Context): ReadonlyMap<string, readonly R
   return names;
 }
 
+/** Adds the ghost relations, which only lemmas can read. Each clause counts as a declaration. */
+export function withGhostNames(
+  names: ReadonlyMap<string, readonly Referent[]>,
+  context: Context,
+): ReadonlyMap<string, readonly Referent[]> {
+  const all = new Map(names);
+  for (const lemma of context.program.lemmas) {
+    const { name, ghost } = lemma;
+    if (ghost === undefined) continue;
+    const visible: Visible = { kind: 'relation', name, columns: ghost.columns, dependencies: [] };
+    const referent = { visible, declared: spanOf(context, lemma) ?? null, holder: ghost.role };
+    all.set(name, [...(all.get(name) ?? []), referent]);
+  }
+  return all;
+}
+
 export function checkInvariant(
   invariant: Invariant,
   names: ReadonlyMap<string, readonly Referent[]>,
@@ -86,12 +102,38 @@ export function checkInvariant(
   for (const each of counted?.of ?? []) infer(each, environment);
   const erased = erase(invariant, context);
   const bound = boundVariables(erased.body, context);
-  // Lemmas are never executed, so they need not be range-restricted.
-  if (context.program.lemmas.includes(invariant)) {
+  if (invariant.ghost !== undefined) {
+    // A ghost relation must be finite, because lemmas may count its facts.
+    for (const arg of erased.conclusion.flatMap((head) => atomOf(head)?.args ?? []))
+      requireBound(arg, bound, 'argument', context);
+    for (const literal of invariant.body) checkGhostRead(literal, invariant, names, context);
+  } else if (context.program.lemmas.includes(invariant)) {
+    // Lemmas are never executed, so they need not be range-restricted.
     for (const name of erase(literals, context).flatMap(namedBy)) bound.add(name);
     if (counted !== undefined) bound.add(counted.variable);
   }
   checkRangeRestriction(erased, bound, context);
+}
+
+/** Without `ever`, a ghost reads only what its role has by then, so that its definition has no cycle. */
+function checkGhostRead(
+  literal: Literal,
+  clause: Invariant,
+  names: ReadonlyMap<string, readonly Referent[]>,
+  context: Context,
+): void {
+  const atom = atomOf(literal);
+  if (atom === null || atom.ever === true) return;
+  const { lemmas } = context.program;
+  const later = lemmas.slice(lemmas.findIndex(({ name }) => name === clause.name));
+  const isLater = later.some(({ name, ghost }) => ghost !== undefined && name === atom.relation);
+  const isForeign = names
+    .get(atom.relation)
+    ?.every(({ holder }) => holder !== null && holder !== clause.ghost?.role);
+  if (!isLater && isForeign !== true) return;
+  context.diagnostics.push(
+    syntaxMessages.report('IR0601', spanOf(context, literal), { problem: 'ghost' }),
+  );
 }
 
 function checkRangeRestriction(

@@ -12,7 +12,7 @@ import { expandEnumerations } from './enumerate.ts';
 import { erase } from './erase.ts';
 import { checkFunctions } from './function.ts';
 import { inferRelations } from './infer-relations.ts';
-import { checkInvariant, invariantNames } from './invariant.ts';
+import { checkInvariant, invariantNames, withGhostNames } from './invariant.ts';
 import { checkChannel, checkRole, checkStratification } from './role.ts';
 import { checkUnused } from './unused.ts';
 import { checkWorkload } from './workload.ts';
@@ -46,9 +46,9 @@ export function checkProgram({ program: lowered, lowering, isErrorFree, onType }
   for (const role of program.roles) checkRole(role, context);
   for (const channel of program.channels) checkChannel(channel, context);
   const names = invariantNames(context);
-  for (const invariant of [...program.invariants, ...program.lemmas]) {
-    checkInvariant(invariant, names, context);
-  }
+  for (const invariant of program.invariants) checkInvariant(invariant, names, context);
+  const inLemmas = withGhostNames(names, context);
+  for (const lemma of program.lemmas) checkInvariant(lemma, inLemmas, context);
   checkWorkload(context);
   const erased = { ...context, program: erase(program, context) };
   for (const role of erased.program.roles) checkStratification(role, erased);

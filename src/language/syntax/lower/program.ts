@@ -6,6 +6,7 @@ import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { canonicalJson } from '../../../base/digest.ts';
 import { defaultLimits } from '../../../base/limits.ts';
 import type { Source, Span } from '../../../base/source.ts';
+import { nearestName } from '../../../base/suggest.ts';
 import type { Atom } from '../../ir/clause.ts';
 import type {
   Channel,
@@ -23,6 +24,7 @@ import type {
   InvariantItem,
   Item,
   LatticeItem,
+  Name,
   WorkloadItem,
 } from '../ast.ts';
 import { requireAtMost } from '../check/bounds.ts';
@@ -204,6 +206,7 @@ function lowerInvariant(item: InvariantItem, lowering: Lowering): Program['invar
   const { scope } = lowering;
   const isFact = (name: string): boolean =>
     scope.channels.has(name) ||
+    scope.ghosts.has(name) ||
     scope.roles.has(name) ||
     [...scope.locals.values()].some((locals) => locals.has(name));
   const counted = item.counted && {
@@ -211,17 +214,32 @@ function lowerInvariant(item: InvariantItem, lowering: Lowering): Program['invar
     of: resolveAll(item.counted.of, lowering.names),
     body: resolveLiterals(item.counted.body, isFact, lowering),
   };
+  if (item.ghost !== undefined) requireRole(item.ghost.role, lowering);
+  const ghost = item.ghost && {
+    role: item.ghost.role.text,
+    columns: resolveColumns(item.ghost.columns, lowering.types),
+  };
   const invariant = {
     name: item.name.text,
     scope: item.scope,
     body: resolveLiterals(item.body, isFact, lowering),
     conclusion: resolveLiterals(item.conclusion, isFact, lowering),
     ...(counted && { counted }),
+    ...(ghost && { ghost }),
+    ...(item.uses && { uses: item.uses.map((name) => requireClaim(name, lowering)) }),
     ...(item.isAssumed && { isAssumed: item.isAssumed }),
   };
   lowering.names.spans.set(invariant, item.span);
   lowering.declarations.set(`invariant ${item.name.text}`, item.name.span);
   return invariant;
+}
+
+/** Reports an error unless the name is that of a lemma or an invariant. */
+function requireClaim({ text: name, span }: Name, { scope, diagnostics }: Lowering): string {
+  if (scope.invariants.has(name) || scope.unparsedNames.has(name)) return name;
+  const nearest = nearestName(name, scope.invariants) ?? null;
+  diagnostics.push(syntaxMessages.report('IR0615', span, { name, nearest }));
+  return name;
 }
 
 /** Resolves the variants in a client's message. Parameters are not in scope there. */

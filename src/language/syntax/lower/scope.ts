@@ -27,6 +27,9 @@ export type LocalDeclaration = Extract<
 >;
 
 export interface Scope {
+  readonly ghosts: ReadonlySet<string>;
+  /** The names of the invariants and lemmas. */
+  readonly invariants: ReadonlySet<string>;
   readonly parameters: ReadonlyMap<string, ParameterItem>;
   readonly types: ReadonlyMap<string, NamedType>;
   readonly functions: ReadonlyMap<string, FunctionItem>;
@@ -89,7 +92,7 @@ export function collectScope(ast: Ast): {
         break;
       case 'invariant':
       case 'lemma':
-        add(invariants, item);
+        if (item.ghost === undefined) add(invariants, item);
         break;
       case 'import':
       case 'log':
@@ -117,6 +120,8 @@ export function collectScope(ast: Ast): {
     inferred.set(role.name.text, added);
   }
   const scope = {
+    ghosts: ghostsOf(ast, [invariants, callable, ...locals.values()], diagnostics),
+    invariants: new Set(invariants.keys()),
     parameters,
     types,
     functions,
@@ -181,4 +186,18 @@ function declaredTwice(name: Name, first: Span): Diagnostic {
 
 function redeclaredBuiltin(name: Name): Diagnostic {
   return syntaxMessages.report('IR0206', name.span, { name: name.text });
+}
+
+/** Returns the names of the ghosts. Each may have several declarations, but no other meaning. */
+function ghostsOf(
+  { items }: Ast,
+  others: readonly ReadonlyMap<string, Named>[],
+  diagnostics: Diagnostic[],
+): ReadonlySet<string> {
+  const names = items.flatMap((item) => (item.kind === 'lemma' && item.ghost ? item.name : []));
+  for (const name of names) {
+    const [other] = others.flatMap((each) => each.get(name.text) ?? []);
+    if (other !== undefined) diagnostics.push(declaredTwice(name, other.name.span));
+  }
+  return new Set(names.map(({ text }) => text));
 }

@@ -9,7 +9,7 @@ import type { Span } from '../../../base/source.ts';
 import { declaredHere } from './type.ts';
 
 export type SpecificationTable = {
-  IR0601: { problem: 'time' | 'negated-ever' | 'conclusion' | 'ever' | 'event' };
+  IR0601: { problem: 'time' | 'negated-ever' | 'conclusion' | 'ever' | 'event' | 'ghost' };
   IR0602: { name: string };
   IR0603: { name: string; nearest: string | null; declared: Span | null };
   IR0604: { name: string; first: Span | null; other: Span | null };
@@ -23,6 +23,7 @@ export type SpecificationTable = {
   IR0612: object;
   IR0613: { name: string; what: 'key' | 'value'; kind: 'read' | 'write' };
   IR0614: { what: string; value: number; max: number };
+  IR0615: { name: string; nearest: string | null };
   IR0701: { name: string };
   IR0702: { name: string };
   IR0703: { name: string };
@@ -53,6 +54,9 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
         .with('event', () => ({
           message: 'an `eventually` property cannot read a timer or a channel between processes',
           help: ['a quiescent state has no events; keep the event in a relation, and read that'],
+        }))
+        .with('ghost', () => ({
+          message: 'without `ever`, a ghost can read only its own role and the ghosts above it',
         }))
         .with('conclusion', () => ({
           message: 'a conclusion can contain only positive atoms and conditions',
@@ -177,6 +181,14 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
     remedy: 'Stay within the limit that the message gives.',
     render: ({ what, value, max }) => ({
       message: `${what} must be at most ${max}, not ${value}`,
+    }),
+  },
+  IR0615: {
+    title: 'unknown lemma',
+    remedy: 'After `by`, name only lemmas and invariants of the same program or log.',
+    render: ({ name, nearest }) => ({
+      message: `there is no lemma or invariant \`${name}\``,
+      help: nearest === null ? [] : [`did you mean \`${nearest}\`?`],
     }),
   },
   IR0701: {

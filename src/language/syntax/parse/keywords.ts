@@ -16,6 +16,7 @@ export const itemWords = [
   'eventually',
   'lemma',
   'assume',
+  'ghost',
   'history',
   'workload',
 ] as const;
@@ -46,7 +47,7 @@ export const expressionWords: ReadonlySet<string> = new Set([
 ]);
 
 /** The tokens after one of these words tell a declaration from a name. */
-const contextualWords = ['import', 'enum', 'eventually', 'log', 'replicate', 'port'];
+const contextualWords = ['import', 'enum', 'eventually', 'ghost', 'log', 'replicate', 'port'];
 
 /**
  * Words that cannot be declared as names. Clauses have no terminator, so such a name would make the

@@ -21,6 +21,7 @@ export function isItemStart(tokens: Lookahead): boolean {
   if (tokens.word() === 'import') return tokens.kind(1) === 'string';
   if (tokens.word() === 'enum') return tokens.kind(1) === 'name' && tokens.kind(2) === '{';
   if (tokens.word() === 'eventually') return tokens.kind(1) === 'name' && tokens.kind(2) === ':';
+  if (tokens.word() === 'ghost') return tokens.kind(1) === 'name' && tokens.kind(2) === '(';
   if (tokens.word() === 'log') return tokens.kind(1) === 'name' && tokens.kind(2) === '<';
   if (tokens.word() === 'replicate') return tokens.word(1) === 'all';
   return tokens.word() === 'workload' ? tokens.kind(1) === '{' : tokens.kind(1) === 'name';

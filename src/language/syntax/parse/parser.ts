@@ -27,7 +27,7 @@ import { itemWords } from './keywords.ts';
 import { decodeString, lex } from './lexer.ts';
 import { isItemStart } from './lookahead.ts';
 import { methodIn } from './method.ts';
-import { parseHistory, parseInvariant, parseWorkload } from './specification.ts';
+import { parseGhost, parseHistory, parseInvariant, parseWorkload } from './specification.ts';
 import { parseStatements } from './statement.ts';
 import {
   atDependency,
@@ -104,6 +104,8 @@ function parseItem(c: Cursor): Item | null {
     case 'lemma':
     case 'assume':
       return parseInvariant(c);
+    case 'ghost':
+      return parseGhost(c);
     case 'history':
       return parseHistory(c);
     default:

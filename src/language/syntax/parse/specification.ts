@@ -6,6 +6,7 @@ import type { Counted } from '../../ir/program.ts';
 import type {
   HistoryItem,
   InvariantItem,
+  Name,
   SurfaceOperation,
   WorkloadEntry,
   WorkloadItem,
@@ -14,6 +15,7 @@ import { syntaxMessages } from '../messages.ts';
 import { parseAggregated, parseAtom, parseBody } from './clause.ts';
 import type { Cursor } from './cursor.ts';
 import { isItemStart } from './lookahead.ts';
+import { parseColumns } from './type.ts';
 
 export function parseInvariant(c: Cursor): InvariantItem | null {
   const start = c.start();
@@ -33,9 +35,42 @@ export function parseInvariant(c: Cursor): InvariantItem | null {
   const conclusion = parseBody(c, kind);
   if (conclusion === null) return null;
   const item = { kind, name, scope, body, conclusion, ...assumed } as const;
-  if (kind === 'invariant' || !c.acceptWord('where')) return { ...item, span: c.spanFrom(start) };
-  const counted = parseCounted(c);
-  return counted && { ...item, counted, span: c.spanFrom(start) };
+  if (kind === 'invariant') return { ...item, span: c.spanFrom(start) };
+  const counted = c.acceptWord('where') ? parseCounted(c) : undefined;
+  const uses = counted !== null && c.acceptWord('by') ? parseUses(c) : undefined;
+  if (counted === null || uses === null) return null;
+  return { ...item, ...(counted && { counted }), ...(uses && { uses }), span: c.spanFrom(start) };
+}
+
+/** Parses `(a, b)`, which follows `by`. */
+function parseUses(c: Cursor): readonly Name[] | null {
+  if (!c.expect('(')) return null;
+  const names: Name[] = [];
+  if (c.accept(')')) return names;
+  do {
+    const name = c.name('a lemma');
+    if (name === null) return null;
+    names.push(name);
+  } while (c.accept(','));
+  return c.expect(')', '`,` or `)`') ? names : null;
+}
+
+/** Parses `ghost r(x: int) of role: body` as the lemma `body => r(x)`. */
+export function parseGhost(c: Cursor): InvariantItem | null {
+  const start = c.start();
+  c.advance();
+  const name = c.declaredName('a ghost relation');
+  const columns = name && parseColumns(c);
+  if (name === null || columns === null) return null;
+  const spanned = <T extends object>(node: T): T => c.withSpan(node, name.span.start);
+  const args = columns.map((each) => spanned({ kind: 'variable', name: each.name.text } as const));
+  const atom = spanned({ relation: name.text, args, at: null });
+  const conclusion = [spanned({ kind: 'atom', atom } as const)];
+  const role = c.expectWord('of') ? c.name('a role') : null;
+  const body = role !== null && c.expect(':') ? parseBody(c, 'lemma') : null;
+  if (role === null || body === null) return null;
+  const ghost = { role, columns };
+  return { kind: 'lemma', name, scope: 'now', body, conclusion, ghost, span: c.spanFrom(start) };
 }
 
 /** Parses `n = count<a>: body`, which follows `where`. */

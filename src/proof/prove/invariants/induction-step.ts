@@ -171,10 +171,17 @@ export class InductionStep {
     this.#me = variable('me', namedSort(role.scope.role.name));
   }
 
+  /** The relations that the role's clauses define, which are all but the ghosts. */
+  get #computed() {
+    const { program, role } = this.role.scope;
+    const ghosts = program.lemmas.flatMap(({ name, ghost }) => (ghost === undefined ? [] : name));
+    return role.relations.filter(({ name }) => !ghosts.includes(name));
+  }
+
   /** The hypotheses about the current tick. */
   get present(): readonly NamedFormula[] {
     return [
-      ...this.role.scope.role.relations.flatMap((each) => this.now.definition(each)),
+      ...this.#computed.flatMap((each) => this.now.definition(each)),
       ...this.historyRelations().flatMap((each) => this.#pastHistory(each)),
       ...this.#oneInput(this.now, 'now'),
     ];
@@ -189,7 +196,7 @@ export class InductionStep {
   get previous(): readonly NamedFormula[] {
     return [
       ...this.#startAxioms(),
-      ...this.role.scope.role.relations.flatMap((each) => {
+      ...this.#computed.flatMap((each) => {
         const relation = encodedRelation(each);
         return [
           ...this.before.definition(each),

@@ -13,6 +13,7 @@ import { implies, not } from '../../smt/build.ts';
 import type { Query } from '../../smt/instantiate/refute.ts';
 import { backgroundAxioms, builtinAxioms, historyGrowthAxioms, orderByRank } from './axioms.ts';
 import { type CoveredRuns, withDefinedness } from './definedness.ts';
+import { ghostAxioms, withGhostRelations } from './ghosts.ts';
 import { type History, historyOf } from './history.ts';
 import {
   countingAxioms,
@@ -63,10 +64,13 @@ export class Induction {
   readonly #program: Program;
   readonly #steps: readonly InductionStep[];
   readonly #origins: Origins;
+  /** The clauses of the ghost relations. */
+  readonly #ghosts: readonly Candidate[];
   /** Formulas by their meaning. Queries share them, and so what the solver derives from each. */
   readonly #built = new Map<string, readonly Axiom[]>();
 
-  constructor(program: Program, runs: CoveredRuns) {
+  constructor(declared: Program, runs: CoveredRuns) {
+    const program = withGhostRelations(declared);
     const history = historyOf(program);
     const roles = program.roles
       .filter(({ external }) => !external)
@@ -93,12 +97,14 @@ export class Induction {
     this.#origins = new Origins(history, [...mentioned, ...carried]);
     const { names } = new Origins(history, mentioned);
     this.#steps = roles.map((role) => new InductionStep(history, role, names));
-    const candidates = statements
+    const all = statements
       .filter(({ statement }) => this.#isSound(statement))
       .map(({ invariant, role, statement }): Candidate => {
         const step = this.#steps.find((each) => each.role === role) ?? null;
         return { invariant, step, statement };
       });
+    this.#ghosts = all.filter(({ invariant }) => invariant.ghost !== undefined);
+    const candidates = all.filter(({ invariant }) => invariant.ghost === undefined);
     // Single-tick invariants come first, because the others may assume them in the current tick.
     this.candidates = [
       ...candidates.filter(({ step }) => step !== null),
@@ -124,6 +130,7 @@ export class Induction {
         ...this.#inTick(step, assumed, now),
         ...this.#originsUntil('once'),
         ...this.#once(`previous ${step.name}`, () => step.previous),
+        ...this.#ghostsUntil(step, 'earlier'),
         ...this.#stated(assumed, step, 'earlier'),
       ];
       return this.#goals(candidate, hypotheses, step, { tick: step.now, until: 'once' });
@@ -189,9 +196,17 @@ export class Induction {
     return [
       ...this.#once('background', () => backgroundAxioms(this.#program)),
       ...this.#once(`present ${step.name}`, () => step.present),
+      ...this.#ghostsUntil(step, 'once'),
       ...this.#stated(before, null, 'once'),
       ...this.#stated(now, step, 'once'),
     ];
+  }
+
+  #ghostsUntil(of: InductionStep, until: 'earlier' | 'once'): readonly Axiom[] {
+    return this.#once(`ghosts ${of.name} ${until}`, () => {
+      const clauses = this.#ghosts.flatMap(({ step, statement }) => (step === of ? statement : []));
+      return ghostAxioms(clauses, until === 'once' ? of.now : of.before, until);
+    });
   }
 
   #recordedBy(step: InductionStep): readonly Axiom[] {
@@ -229,14 +244,26 @@ export class Induction {
 
   #goals(candidate: Candidate, known: readonly Axiom[], step: InductionStep | null, view: View) {
     const horizons = horizonsIn(view, step);
-    const counting = this.#once(`counting ${horizons}`, () => {
-      const counted = this.candidates.flatMap(({ statement }) => statement.counted ?? []);
-      const axioms = counted.flatMap((each) => countingAxioms(each, horizons));
-      return [...new Map(axioms.map((each) => [each.name, each])).values()];
-    });
+    const { name, uses } = candidate.invariant;
+    const isUsable = ({ invariant }: Candidate): boolean =>
+      uses === undefined || invariant.name === name || uses.includes(invariant.name);
+    const others = this.candidates.filter((each) => !isUsable(each));
+    const excluded = new Set(others.map(({ invariant }) => hypothesisOf(invariant)));
+    const usable = known.filter((each) => !excluded.has(each.name));
+    const ofCounts = this.candidates
+      .filter(isUsable)
+      .flatMap(({ statement: { name, counted } }) =>
+        counted === null
+          ? []
+          : this.#once(`counting ${name} ${horizons}`, () => countingAxioms(counted, horizons)),
+      );
+    const counting = new Map(ofCounts.map((each) => [each.name, each])).values();
+    const axioms = [...usable, ...counting];
     const statement = withConstants(candidate.statement);
     const goal = orderByRank(statementFormula(statement, view));
-    const given = sliceFor(goal, [...known, ...counting]).map((each) => ({ ...each, distance: 0 }));
+    const sliced = sliceFor(goal, axioms);
+    // Unless the lemmas were chosen for this goal, most of them are further from it than any definition.
+    const given = uses === undefined ? sliced.map((each) => ({ ...each, distance: 0 })) : sliced;
     const laws = builtinAxioms([goal, ...given.map(({ formula }) => formula)]);
     return [{ hypotheses: [...given, ...laws], goal, statement, view, step }];
   }

@@ -22,6 +22,7 @@ import { type Claim, claimKey, claimOf, derivationsOf } from './claim.ts';
 import type { InductionFailure } from './counterexample.ts';
 import type { CoveredRuns } from './definedness.ts';
 import { type Case, casesOf, obligationOf } from './derivation-induction.ts';
+import { withGhostRelations } from './ghosts.ts';
 import { type History, historyOf } from './history.ts';
 import { proveByTicks } from './tick-induction.ts';
 
@@ -62,7 +63,7 @@ export async function proveInvariants(
   runs: CoveredRuns = 'all',
 ): Promise<readonly InvariantProof[]> {
   // An eventual property is false at some moments, so it is neither a goal nor a hypothesis.
-  const whole = withoutEventualProperties(declared);
+  const whole = withGhostRelations(withoutEventualProperties(declared));
   const all = [...whole.invariants, ...whole.lemmas];
   const history = historyOf(whole);
   const outcomes = new Map<Invariant, ProvedInvariant | UnprovedInvariant>();
@@ -95,7 +96,7 @@ export async function proveInvariants(
     return outcomes.get(invariant) ?? (failed?.kind === 'not shown' ? failed : unsupported);
   };
   return all
-    .filter(({ isAssumed }) => !isAssumed)
+    .filter(({ isAssumed, ghost }) => !isAssumed && ghost === undefined)
     .map((invariant) => ({ invariant, outcome: outcomeOf(invariant) }));
 }
 
