@@ -245,3 +245,57 @@ test.each([
     ${claim}`;
   expect(await provedIn(programOf({ name: 'one.ir', text }), ['x'])).toEqual(isTrue ? ['x'] : []);
 });
+
+async function isProved(clauses: string, lemmas: string): Promise<boolean> {
+  const text = `role client external  role server[2] { ${clauses} }
+    channel put(k: int): client -> server  ${lemmas}`;
+  return (await provedIn(programOf({ name: 'lemmas.ir', text }), ['x'])).length > 0;
+}
+
+test.each([
+  ['lemma x now: r(i) => put(k), k <= i', true],
+  ['lemma x now: r(i) => put(k), k < i', false],
+  ['lemma x now: r(i) => put(i)', false],
+  ['lemma x now: r(i), r(j), j < i => false', false],
+  ['lemma x now: r(_) => false', false],
+])('by induction within a tick, whether `%s` is proved is %s', async (lemma, isTrue) => {
+  expect(await isProved('r(k) :- put(k)  r(i + 1) :- r(i), i < 9', lemma)).toBe(isTrue);
+});
+
+test.each([
+  ['lemma x now: r(_, i), i > 0 => r(_, i - 1)', true],
+  ['lemma x now: r(_, i) => r(_, i - 1)', false],
+  ['lemma x now: r(_, i) => r(_, i + 1)', false],
+  ['lemma x now: put(a), put(b), (a, b) < (b, a) => a < b', true],
+  ['lemma x now: put(a), put(b), (a, a) < (b, a) => b < a', false],
+  ['lemma x now: s(e), !put(1) => size(e) == 0', true],
+  ['lemma x now: s(e) => size(e) == 0', false],
+])('of ranks, tuples and lists, whether `%s` is proved is %s', async (lemma, isTrue) => {
+  const clauses = `relation s(e: list<int>)
+    r(k, index<k>) :- put(k)  s([]) :- put(_)  s([1]) :- put(1)`;
+  expect(await isProved(clauses, lemma)).toBe(isTrue);
+});
+
+const ghosts = `ghost fresh(k: int) of server: put(k), !ever r(k)
+  ghost pair(a: int, b: int) of server: fresh(a), r(b)
+  ghost pair(a: int, b: int) of server: put(a), b = 0`;
+
+test.each([
+  ['lemma x: r(k) => fresh(k)', true],
+  ['lemma x: r@s(k) => fresh@s(k)', false],
+  ['lemma x now: put(k) => fresh(k)', false],
+  ['lemma x: pair(_, b), b != 0 => r(b)', true],
+  ['lemma x: pair(_, b) => r(b)', false],
+  ['lemma x: pair(_, _) => false', false],
+])('with ghosts, whether `%s` is proved is %s', async (lemma, isTrue) => {
+  expect(await isProved('r(k) :- put(k)', `${ghosts} ${lemma}`)).toBe(isTrue);
+});
+
+test.each([
+  ['by (y)', true],
+  ['by ()', false],
+])('a lemma uses only those that it names: %s', async (uses, isTrue) => {
+  const clauses = 'r(k) :- put(k), k > 0  persist r  s(k) :+ r(k)';
+  const lemmas = `lemma y now: r(k) => k > 0  lemma x now: s(k) => k > 0 ${uses}`;
+  expect(await isProved(clauses, lemmas)).toBe(isTrue);
+});

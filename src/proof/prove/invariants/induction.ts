@@ -22,6 +22,7 @@ import {
   statementFormula,
   type View,
 } from './induction-step.ts';
+import { forSmallerFacts } from './least-counterexample.ts';
 import { Origins } from './origins.ts';
 import { RoleClauses } from './role-clauses.ts';
 import { type Axiom, sliceFor } from './slice.ts';
@@ -132,6 +133,9 @@ export class Induction {
         ...this.#once(`previous ${step.name}`, () => step.previous),
         ...this.#ghostsUntil(step, 'earlier'),
         ...this.#stated(assumed, step, 'earlier'),
+        ...this.#once(`smaller ${statement.name} ${step.name}`, () =>
+          forSmallerFacts(statement, step),
+        ),
       ];
       return this.#goals(candidate, hypotheses, step, { tick: step.now, until: 'once' });
     }
