@@ -27,6 +27,10 @@ export const shippedLogRecords: Readonly<Record<string, ProofRecord>> = {
     text: '9bbffd7e86d14bcc76541ed9e4e658f2f5005860965b796874162bbb8a1d4393',
     overridden: ['acceptors', 'phase2'],
   },
+  raft: {
+    text: '31e0b1092703f2cbd8ae65494c20bc823685144803c4e8cc28a1fb0b0587f603',
+    overridden: [],
+  },
 };
 
 /** Returns the record that a proof of this log has. */
