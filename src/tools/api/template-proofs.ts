@@ -33,42 +33,42 @@ export const templateProofs: readonly TemplateProof[] = [
     template: 'batched',
     claim: 'their commands run unchanged and in order',
     positive: [],
-    text: '4c5de842607ee8daee23d5497695be4d56ca5b4caebf3e71808f03d1a0fdfcd0',
+    text: '5ee75f597e5e265f6c4e61809e8506658b117500237fec0ceae8a6ad69d1f5d1',
   },
   {
     name: 'replica',
     template: 'replica',
     claim: "checkpoints, restarts and transfers keep the role's state",
     positive: ['stripes', 'bucketStripes'],
-    text: 'da9bfa9acd92ccd371178ae01bfc02dadb27c742130e17f71648d2cc6ac94af2',
+    text: 'c0702d1e5b64bc9b45d863e30a6b7171e793ae5f573e171b91fe9c8a23b5ae2c',
   },
   {
     name: 'sessions',
     template: 'sessions',
     claim: 'a request runs at most once, and a retry gets its reply',
     positive: ['idsPerBlock', 'sessionsMax'],
-    text: '1457bc3784b971e829816d9b07f6c35880f760e7b2a3227fccdde2b595fe9ea0',
+    text: 'a737e483bf14264bc91e91c689cd03e5bd618a8f0439e57d95d9b364e41f7f90',
   },
   {
     name: 'handover',
     template: 'handover',
     claim: 'at most one group serves a bucket, with the latest state',
     positive: [],
-    text: 'e7bce6084644b122b1cb9db9e0f1d0c5a488721fb002acb1dccdbb6f7ddca619',
+    text: '40bdf6b5d46d912cc06bc008b6538819e3735cd23399e4edd13b301925e38e95',
   },
   {
     name: 'transfer',
     template: 'transfer',
     claim: 'a move carries the rows of its range, and no others',
     positive: [],
-    text: 'c77dca74b832102104590ede55ee942539f94240f8a206dea1e67df903610858',
+    text: '8c3232f736d3c8f4a3f469adb080eeb5385101d0e6a3f5f31efcacb323bd42ed',
   },
   {
     name: 'moved-sessions',
     template: 'moved-sessions',
     claim: 'a request that ran before a move does not run after it',
     positive: [],
-    text: '86a25c759025842f403ae1ddf9a76f0ef6b32b1cb8333a12a7808befdb331c8c',
+    text: '497be0af5e71f65706ea3e48d671fd689012e503d1e305bc8036c5d6b0705be0',
   },
 ];
 
@@ -92,7 +92,10 @@ function isImportedTemplate(path: string): boolean {
 /** A template that is a service links a log and further templates, but the proof reads only its imports. */
 export function templateRecord(source: Source): ProofRecord {
   const read = filesOf(source).filter(({ path }) => path === '' || isImportedTemplate(path));
-  return { text: sha256(read.map(({ start, end }) => source.text.slice(start, end)).join('\n')), overridden: [] };
+  return {
+    text: sha256(read.map(({ start, end }) => source.text.slice(start, end)).join('\n')),
+    overridden: [],
+  };
 }
 
 export function isRecorded(proof: TemplateProof, localRecords: readonly string[] = []): boolean {

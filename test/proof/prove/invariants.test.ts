@@ -161,6 +161,11 @@ test.each([
     'durable relation m(v: max<int>)  m(k) :- put(k)  m(0) :+ put(_)',
     ': stable m(v) => m(v)',
   ],
+  [
+    'a variable that is named like a function',
+    'a(k) :- put(k)',
+    'now: a(k), defined(k()) => k == k()  function k(): int extern',
+  ],
   ['a division', 'a(k) :- put(k)', ': a(k) => 10 / k == 10 / k'],
   ['an overflow', 'a(k) :- put(k)', ': a(k) => k + 1 > k'],
 ])('a false invariant about %s is not proved', async (_, clauses, invariant) => {

@@ -392,6 +392,8 @@ class Encoder {
       const value = this.term(replaceVariables(declared.body, new Map(given)));
       return coerce(value, sortOf(declared.result));
     }
+    // A function without parameters is a constant, which must differ from a variable of its name.
+    if (declared?.parameters.length === 0) return this.#opaque(`${name}()`, args, expression);
     if (declared !== undefined || (name !== 'min' && name !== 'max')) {
       return this.#opaque(name, args, expression);
     }

@@ -98,8 +98,10 @@ export class Induction {
     this.#origins = new Origins(history, [...mentioned, ...carried]);
     const { names } = new Origins(history, mentioned);
     this.#steps = roles.map((role) => new InductionStep(history, role, names));
+    // The clauses of a ghost share its name, and none of them can be left out alone.
+    const unsound = statements.filter(({ statement }) => !this.#isSound(statement));
     const all = statements
-      .filter(({ statement }) => this.#isSound(statement))
+      .filter(({ invariant }) => !unsound.some((each) => each.invariant.name === invariant.name))
       .map(({ invariant, role, statement }): Candidate => {
         const step = this.#steps.find((each) => each.role === role) ?? null;
         return { invariant, step, statement };

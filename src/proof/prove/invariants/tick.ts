@@ -83,7 +83,7 @@ export class Tick {
     const kind = this.#role.kindOf(name);
     // Every value of a role's sort is a member.
     if (kind === 'members') return truth;
-    if (kind === 'static') return predicate(name, args);
+    if (kind === 'static') return predicate(`static ${name}`, args);
     if (relation.delay !== undefined) {
       return predicate(`${this.#label} after ${relation.delay} since ${name}`, args);
     }
